@@ -251,12 +251,13 @@ void check_pair_can_replicate(ConfigObject& root, const AgentConfig& config) {
   const auto& devices = config.fencing.devices;
   if (config.arbiter == ArbiterKind::pacemaker) {
     root.problems().add_sentence(root.path("arbiter"), kDrbdUnderPacemaker);
-  } else if (std::ranges::none_of(devices, switches_power) || !std::ranges::all_of(devices, [](const auto& device) {
-               return switches_power(device) || is_poison(device);
+  } else if ((std::ranges::none_of(devices, switches_power) && config.arbiter != ArbiterKind::mailbox) ||
+             !std::ranges::all_of(devices, [](const auto& device) {
+               return switches_power(device) || is_poison(device) || preempts_disks(device);
              })) {
-    root.problems().add_sentence(
-        root.path("fencing"),
-        "pools on DRBD need a fence device that switches power, and none that only blocks disks or networks");
+    root.problems().add_sentence(root.path("fencing"),
+                                 "pools on DRBD need a fence device that switches power, or the arbiter mailbox, and "
+                                 "no fence agent that only blocks disks or networks");
   }
 }
 

@@ -10,10 +10,12 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/config/reservation_config.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/fence_rule.h"
 #include "agent/core/fencing/tie_break.h"
 #include "agent/core/node/lifecycle.h"
+#include "agent/core/partner/copy_leases.h"
 #include "agent/core/view/disk_signs.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
@@ -42,10 +44,7 @@ bool names_outlet(const FenceDeviceConfig& device) {
 }
 
 bool shows_life_on_disks(const AgentConfig& config) {
-  return config.takeover.silence >= DiskSigns::kShortestSilence &&
-         std::ranges::all_of(config.pools, [](const PoolConfig& pool) {
-           return std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
-         });
+  return config.takeover.silence >= DiskSigns::kShortestSilence && std::ranges::all_of(config.pools, is_reserved);
 }
 
 // Planned moves, by an operator or at a shutdown, can be negotiated over a mailbox disk.
@@ -224,6 +223,15 @@ Forecast fence_fails(const AgentConfig& config) {
           false};
 }
 
+// A preemption permits only the reserved pools. Pools on DRBD have a row of their own.
+void add_unreserved_pools(const AgentConfig& config, Forecast& row) {
+  if (std::ranges::all_of(config.pools, is_reserved) || std::ranges::any_of(config.fencing.devices, names_outlet))
+    return;
+  row.outcome += "; pools without reserved disks wait for hapair confirm-down";
+  row.by_itself =
+      std::ranges::all_of(config.pools, [](const PoolConfig& pool) { return is_reserved(pool) || drbd_of(pool); });
+}
+
 Forecast mains_lost(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
   Forecast row{FailureKind::mains_lost, partner + " loses mains power, and its BMC with it",
@@ -237,6 +245,7 @@ Forecast mains_lost(const AgentConfig& config) {
   if (device != config.fencing.devices.end()) {
     row.outcome =
         fmt::format("after {} of silence it is fenced by {}", time_text(silence_timeout(config)), device->name);
+    if (preempts_disks(*device)) add_unreserved_pools(config, row);
   } else if (wait) {
     row.outcome = fmt::format("this node takes over when its lease expires, {}", wait_text(config, *wait));
   }
@@ -471,28 +480,30 @@ AgentConfig with_usable_devices(const AgentConfig& config) {
 
 bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device) && device.action == FenceAction::off; }
 
-// Only a loss of power or a reboot ends the partner's copy, so leases do not help.
+// Without a witness, only a loss of power or a reboot ends the partner's copy.
 void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string partner = config.pair.partner.text();
+  const bool witness = config.arbiter == ArbiterKind::mailbox && lease_wait(config);
   for (Forecast& row : all) {
-    if (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost)
+    if (!witness && (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost))
       row.outcome += ". If replication fails too while the partner shows life, writes to pools on DRBD wait";
     if (row.kind == FailureKind::all_links_lost && wants_fence(rule_in_split(config)))
       row.outcome += ". A node with an outdated copy does not fence";
     if (row.kind == FailureKind::both_lose_power || row.kind == FailureKind::returns_alone)
       row.outcome += ". A pool on DRBD also waits for the other copy, unless this one is known to be newer";
   }
-  const bool other_way = config.pair.rails.size() > 1;
+  const bool other_way = config.pair.rails.size() > 1 || witness;
   all.push_back({FailureKind::replication_lost, "the replication link of a pool on DRBD fails",
                  other_way ? "the standby marks its copy as outdated, writes go on, and neither node is fenced"
                            : "if that is also the only rail, writes wait until it is repaired or a node is off",
                  other_way});
   const bool by_outlet = config.takeover.automatic && std::ranges::any_of(config.fencing.devices, names_outlet);
-  all.push_back({FailureKind::standby_copy_lost,
-                 partner + " loses mains power, and its BMC with it, while this node serves a pool on DRBD",
-                 by_outlet ? "writes wait until its outlet is switched off"
-                           : "writes wait until you run here: hapair confirm-down " + partner,
-                 by_outlet});
+  all.push_back(
+      {FailureKind::standby_copy_lost, partner + " loses mains power, and its BMC with it, while a pool is on DRBD",
+       witness     ? fmt::format("writes go on {} after the witness has chosen this node's copy", time_text(kCopyLease))
+       : by_outlet ? "writes wait until its outlet is switched off"
+                   : "writes wait until you run here: hapair confirm-down " + partner,
+       witness || by_outlet});
 }
 
 }  // namespace

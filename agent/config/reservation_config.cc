@@ -152,14 +152,20 @@ std::vector<std::string> reserve_identity(const ccm::PairConfig& pair) {
           "--key-file", pair.key_file,    "--boot-id-file", pair.boot_id_file, "--run-dir", pair.run_dir};
 }
 
+bool is_reserved(const PoolConfig& pool) { return std::ranges::any_of(pool.resources, is_reservation); }
+
 void complete_scsi_fencing(ConfigObject& root, AgentConfig& config) {
   if (std::ranges::none_of(config.fencing.devices, preempts_disks)) return;
+  // The other pools then wait for the power switch.
+  const bool mixed =
+      std::ranges::any_of(config.pools, is_reserved) && std::ranges::any_of(config.fencing.devices, switches_power);
   for (const PoolConfig& pool : config.pools) {
-    if (std::ranges::any_of(pool.resources, is_reservation)) continue;
+    if (mixed || is_reserved(pool)) continue;
     root.problems().add_sentence(root.path("fencing.devices"),
                                  "a device of type \"scsi\" only blocks writes to reserved disks, and " +
                                      pool.name.text() + " has none, so fencing would not protect it; give " +
-                                     pool.name.text() + " a resource of type \"scsi:reservation\"");
+                                     pool.name.text() +
+                                     " a resource of type \"scsi:reservation\", or add a power switch");
   }
   for (FenceDeviceConfig& device : config.fencing.devices) {
     if (!preempts_disks(device)) continue;

@@ -25,6 +25,8 @@ void check_reservation_order(ccm::ConfigObject& pool, const std::vector<Resource
 // The arguments that identify both nodes in every call of hapair-reserve.
 std::vector<std::string> reserve_identity(const ccm::PairConfig& pair);
 
+bool is_reserved(const PoolConfig& pool);
+
 // Completes each scsi fence device's command line with the reservations of all pools.
 void complete_scsi_fencing(ccm::ConfigObject& root, AgentConfig& config);
 

@@ -43,7 +43,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::replication_lost:
       return "add a rail on another network";
     case FailureKind::standby_copy_lost:
-      return manual ? "" : "add switched outlets as a second fence level";
+      return manual ? "" : "add a mailbox disk with watchdogs, or switched outlets as a second fence level";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:

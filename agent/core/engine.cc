@@ -121,6 +121,7 @@ void Engine::on_block(Instant now, const PartnerBlock& block) {
 
 void Engine::on_copy(Instant now, const CopySeen& seen) {
   if (seen.connections != state_.copies.own(seen.pool).connections) fencing_.on_connection(now, seen.pool);
+  state_.copy_leases.on_seen(seen);
   state_.copies.on_seen(now, seen);
   driver_.update_monitoring(seen.pool);
 }
@@ -146,7 +147,7 @@ void Engine::settle(Instant now) {
       state_.directives.follow_partner(now, *state_.partner.view()))
     driver_.apply_maintenance(now);
   state_.contact.update(now);
-  state_.copies.follow_partner();
+  follow_copies();
   state_.partner.watch_shutdown(now);
   state_.network.compare(now);
   driver_.watch_partner_mounts();
@@ -170,6 +171,18 @@ void Engine::settle(Instant now) {
   log_isolation(now);
   record_.flush(now);
   state_.publisher.set_phase(boot_phase(state_));
+}
+
+void Engine::follow_copies() {
+  state_.copy_leases.update(state_.publisher.next_serial());
+  state_.copies.follow_partner();
+  state_.witness.update();
+  for (PoolIndex i = 0; i < state_.pools.size(); ++i) {
+    const Epoch harmless = state_.copy_leases.harmless(i);
+    state_.copies.store_agreement(i, {harmless, state_.witness.promised_on(i)});
+    // The next owner's epoch is then above the witness's, so that its ordinary ballot is harmless from the start.
+    state_.ownership.raise_epoch_floor(i, harmless);
+  }
 }
 
 // Logs once that the node serves nothing because it cannot reach its partner.
@@ -197,6 +210,8 @@ std::optional<Instant> Engine::next_wakeup() const {
   state_.contact.add_wakeups(wakeup);
   state_.signs.add_wakeups(wakeup);
   state_.outdater.add_wakeups(wakeup);
+  state_.copy_leases.add_wakeups(wakeup);
+  state_.witness.add_wakeups(wakeup);
   state_.placement().add_wakeups(wakeup);
   state_.partner.shutdown().add_wakeups(wakeup);
   state_.resets.add_wakeups(wakeup);

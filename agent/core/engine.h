@@ -98,6 +98,7 @@ class Engine {
   void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_tick(Instant now);
   void settle(Instant now);
+  void follow_copies();
   void log_isolation(Instant now);
 
   // Each member refers only to members declared above it.

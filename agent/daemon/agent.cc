@@ -227,6 +227,10 @@ void Agent::step(const Event& event) {
 void Agent::apply(EngineOutput output) {
   if (output.persist) writer_->write(output.persist->generation, output.persist->state);
   for (Record& record : output.records) log(std::move(record));
+  const auto goes_first = [](const Command& command) { return std::holds_alternative<StoreAgreement>(command); };
+  for (const Command& command : output.commands) {
+    if (goes_first(command)) run(command);
+  }
   if (output.publish) {
     ccm::AgentBlockLayout block = engine_.block();
     set_node_field(block, NodeField::relay_wanted, relay_.wanted() ? 1 : 0);
@@ -235,7 +239,9 @@ void Agent::apply(EngineOutput output) {
     fleet_.publish();
   }
   if (output.reply) reply_ = std::move(output.reply);
-  for (const Command& command : output.commands) run(command);
+  for (const Command& command : output.commands) {
+    if (!goes_first(command)) run(command);
+  }
   arm_wakeup();
   exit_if_due();
 }
@@ -260,7 +266,7 @@ void Agent::run(const Command& command) {
                  [this](const GiveSign&) { signs_.give(); },
                  [this](const ReadSigns&) { signs_.read(); },
                  [this](const OutdateCopy& c) { replication_.of(c.pool).outdate(); },
-                 [this](const StoreAgreement& c) { replication_.of(c.pool).store_agreement(c.agreed); },
+                 [this](const StoreAgreement& c) { replication_.of(c.pool).store_agreement(c); },
                  [this](const DropLink& c) { replication_.of(c.pool).drop_link(); },
                  [this](const AnswerHold& c) { replication_.of(c.pool).answer(c); },
                  [this](const ResetNode&) { reset_node(); },

@@ -66,13 +66,14 @@ void ReplicationService::describe(control::v1::StatusReply& status, const contro
     shown.set_copy(std::string(text_of(report.copy)));
     if (report.partner_state) shown.set_partner_copy(std::string(text_of(report.partner_copy)));
     shown.set_eligible(report.copy_eligible);
+    shown.set_witnessed(report.witnessed);
     shown.set_linked(resource.state().linked);
     shown.set_writes_held(report.writes_held || resource.state().suspended);
     shown.set_split_brain(resource.split_brain());
     if (resource.state().resync_percent) shown.set_resync_percent(*resource.state().resync_percent);
     shown.set_problem(resource.problem());
     shown.set_unsupported(!resource.state().other_version.empty());
-    shown.set_size_bytes(resource.size_bytes());
+    shown.set_size_bytes(drbd_size_bytes(resource.config().minor));
     for (const control::v1::CopySize& copy : partners.copies()) {
       if (copy.pool() == status.pools(static_cast<int>(pool)).name()) shown.set_partner_size_bytes(copy.bytes());
     }

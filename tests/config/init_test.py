@@ -128,6 +128,21 @@ class Replicated(Start):
                 self.assertIn(text, self.read(name))
         self.assert_belong_together()
 
+    def test_volumes_on_top_use_only_the_replicated_device(self):
+        for agent in ("LVM-activate", "ZFS"):
+            os.chmod(self.files.write(f"ocf/resource.d/hapair/{agent}", "#!/bin/sh\n"), 0o755)
+        for layer, text in (("lvm=vg/data", '"device": "/dev/vg/data"'),
+                            ("zfs=tank/data", '"importargs": "-d /dev/drbd100"')):
+            answer = json.loads(self.with_pool(f"drbd=/dev/sdb,{layer}", "--json").stdout)
+            self.assertIn("first p --mkfs", answer["drbd"][1])
+            self.assertIn(text, self.read("hapair.json"))
+
+    def test_a_witness_covers_a_loss_of_mains_power_even_without_a_fence_device(self):
+        answer = json.loads(self.with_pool("drbd=/dev/sdb", "--mailbox", "/dev/sdw", "--json",
+                                           without=("--fence", "--partner-fence")).stdout)
+        self.assertIn('"arbiter": "mailbox"', self.read("hapair.json"))
+        self.assertFalse({"standby-copy-lost", "replication-lost"} & {each["kind"] for each in answer["uncovered"]})
+
     def test_an_existing_resource_is_adopted_without_new_metadata(self):
         self.assertEqual(json.loads(self.with_pool("drbd=r0,device=/dev/drbd0", "--json").stdout)["drbd"], [])
         self.assertIn('{"resource": "r0", "minor": 0}', self.read("hapair.json"))
@@ -146,7 +161,7 @@ class Replicated(Start):
                 ("drbd=/dev/sdb", ("--fence", "--partner-fence"), "need a fence device that switches power"),
                 ("drbd=r0", (), "also give its device"),
                 ("drbd=/dev/sdb,device=/dev/sdc", (), "remove device="),
-                ("drbd=/dev/sdb,lvm=vg/lv", (), "lvm="),
+                ("drbd=/dev/sdb,lvm=vg/lv,lun=/dev/sdc", (), "would not be replicated"),
                 ("drbd=alpha=/dev/sdb", (), "NODE=PATH for both nodes"),
                 ("drbd=/dev/sd;b", (), "a path below /dev")):
             with self.subTest(storage):

@@ -187,10 +187,12 @@ class FullRun(WithHistory):
     def test_every_case_of_the_split_suites_is_in_one_stage(self):
         sys.path.append(str(ROOT / "tests/vm"))
         import boot_rules
-        import drbd_cases
+        import drbd_setups
         import failures
         import stacks
-        suites = {"boot-rules": boot_rules.CASES, "drbd": drbd_cases.CASES, "stacks": stacks.STACKS}
+        suites = {"boot-rules": boot_rules.CASES, "stacks": stacks.STACKS}
+        suites |= {f"drbd --setup {name}": (*each.faults, *each.procedures)
+                   for name, each in drbd_setups.SETUPS.items()}
         suites |= {f"failures --setup {setup}": cases for setup, (_, _, cases) in failures.SETUPS.items()}
         commands = [" ".join(command[1:]) for each in full_vm_stages() for command in each.commands]
         for suite, cases in suites.items():

@@ -12,6 +12,8 @@ FAILURES = {
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
+DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "join"}
+DRBD_LAYERS = {"moves": "move power-off", "mains": "mains held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
@@ -40,7 +42,10 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         *failures,
-        *in_parts("vm-drbd", "pools on DRBD", "drbd", "--case", DRBD),
+        *in_parts("vm-drbd", "pools on DRBD", "drbd --setup plain", "--case", DRBD),
+        *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),
+        *in_parts("vm-drbd-layers", "LVM and ZFS on DRBD, beside a reserved pool", "drbd --setup layers", "--case",
+                  DRBD_LAYERS),
         vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),
         vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
         vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),

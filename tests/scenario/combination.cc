@@ -91,7 +91,7 @@ Combination draw_combination(std::mt19937_64& random) {
   const auto pick = [&random](std::size_t below) { return static_cast<std::size_t>(random() % below); };
   for (;;) {
     Combination drawn;
-    // The disks are a fence device only if both pools are reserved, so equal pools are drawn more often.
+    // Most pairs have one kind of storage.
     drawn.storage[0] = static_cast<Storage>(pick(kStorageNames.size()));
     drawn.storage[1] = pick(2) == 0 ? drawn.storage[0] : static_cast<Storage>(pick(kStorageNames.size()));
     std::ranges::sort(drawn.storage, std::greater<>());
@@ -103,7 +103,8 @@ Combination draw_combination(std::mt19937_64& random) {
     drawn.watchdog = pick(2) == 0;
     drawn.mailbox_disk = pick(3) == 0;
     drawn.network = pick(2) == 0;
-    if (pick(8) == 0 && drawn.storage[0] != Storage::drbd) drawn.earlier_release = pick(2);
+    const bool mixed = drawn.devices == Wiring::bmc_then_disks && drawn.storage[0] != drawn.storage[1];
+    if (pick(8) == 0 && drawn.storage[0] != Storage::drbd && !mixed) drawn.earlier_release = pick(2);
     if (is_accepted(drawn)) return drawn;
   }
 }

@@ -113,7 +113,7 @@ void FenceRoom::start_round(NodeIndex node, const agent::StartFence& how) {
     const bool poison = driver.behaviour == FenceBehaviour::poison;
     if (poison || driver.behaviour == FenceBehaviour::disks) {
       const agent::DevicePlan plan{.name = poison ? "poison" : "scsi",
-                                   .status = poison ? StatusMeaning::none : StatusMeaning::reservation,
+                                   .status = poison ? StatusMeaning::none : StatusMeaning::access,
                                    .timeout = poison ? kPoisonTimeout : kDeviceTimeout,
                                    .delay = delays_.at(node)};
       driver.scripted.emplace(Device{{plan, agent::DeviceTrust(agent::Trust::unverified, {})}});
@@ -397,14 +397,14 @@ void FenceRoom::repair() {
   }
 }
 
-bool FenceRoom::can_fence(NodeIndex asker) const {
+bool FenceRoom::can_fence(NodeIndex asker, bool disks_count) const {
   const auto confirms = [](FenceBehaviour behaviour) { return behaviour == FenceBehaviour::confirmed; };
   if (!has_devices_ || !std::ranges::all_of(servers_.at(asker).behaviours, confirms)) return false;
   if (!reads_power_) return true;
   std::map<int, bool> level_works;
   for (const Device& device : drivers_.at(asker)->wired) {
     const PowerState state = truth(asker, device);
-    const bool locked_out = takes_disks(device) && world_.reserved_disks().preempted(asker);
+    const bool locked_out = takes_disks(device) && (!disks_count || world_.reserved_disks().preempted(asker));
     const bool works = !locked_out && has_status(device.state.plan().status) && device.state.refusal().empty() &&
                        (state == PowerState::on || (state == PowerState::off && device.state.trust().off_is_proof()));
     level_works.try_emplace(device.state.plan().level, true).first->second &= works;

@@ -82,7 +82,7 @@ class FenceRoom {
   void repair();
 
   // A round by `asker` would be confirmed.
-  [[nodiscard]] bool can_fence(NodeIndex asker) const;
+  [[nodiscard]] bool can_fence(NodeIndex asker, bool disks_count) const;
   [[nodiscard]] bool lied() const { return lied_; }
 
  private:

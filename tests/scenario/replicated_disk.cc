@@ -194,7 +194,12 @@ void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
   copy.promotion_refused = answer.answer == agent::HoldAnswer::refused && !copy.primary;
   if (answer.answer == agent::HoldAnswer::refused) return;
   const Copy& peer = copies_.at(1 - node);
-  if ((current(1 - node) || (peer.disk == Disk::consistent && peer.peer_outdated)) && !world_.fence_lied()) {
+  const agent::Engine* partner = world_.engine(1 - node);
+  // A hapaird that is not running, or runs late, finds its lease expired before it acts.
+  const bool expired = world_.engine(node)->config().has_witness() &&
+                       (partner == nullptr || !world_.sound(1 - node) || !partner->pool_report(pool_).copy_eligible);
+  if (((current(1 - node) && !expired) || (peer.disk == Disk::consistent && peer.peer_outdated)) &&
+      !world_.fence_lied()) {
     world_.violation(fmt::format("{} writes to {} alone, although its partner's copy can be served\n{}",
                                  world_.name(node), world_.plan(pool_).name.view(), world_.describe()));
   }
@@ -262,7 +267,12 @@ agent::CopySeen ReplicatedDisk::seen(NodeIndex node) const {
                           : copy.disk == Disk::consistent ? CopyState::unknown
                           : copy.disk == Disk::diskless   ? CopyState::absent
                                                           : CopyState::stale;
-  return {pool_, state, copy.session != 0, copy.connections, copy.hold};
+  return {.pool = pool_,
+          .state = state,
+          .linked = copy.session != 0,
+          .connections = copy.connections,
+          .hold = copy.hold,
+          .in_use = copy.primary};
 }
 
 }  // namespace hapair::world

@@ -29,8 +29,10 @@ bool ReservedDisks::fence(NodeIndex node) {
   for (PoolIndex pool = 0; pool < kPools; ++pool) {
     if (!reached(node) || (recorded_.at(node).at(pool) && !holds(node, pool))) return false;
   }
-  if (std::ranges::count(recorded_.at(node), false) == 0 && std::ranges::count(kept_.at(node), true) == 0) return false;
-  holders_.fill(node);
+  if (recorded_.at(node) == reservable_ && std::ranges::count(kept_.at(node), true) == 0) return false;
+  for (PoolIndex pool = 0; pool < kPools; ++pool) {
+    if (reservable_.at(pool)) holders_.at(pool) = node;
+  }
   return true;
 }
 

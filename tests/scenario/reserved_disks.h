@@ -13,6 +13,7 @@ namespace hapair::world {
 class ReservedDisks {
  public:
   void set_reached(NodeIndex node, bool reached) { reached_.at(node) = reached; }
+  void set_reservable(agent::PoolIndex pool, bool reservable) { reservable_.at(pool) = reservable; }
   void freeze_counters(bool frozen = true) { counters_move_ = !frozen; }
   // In addition to the usual time.
   void set_sign_time(NodeIndex node, Duration time) { sign_times_.at(node) = time; }
@@ -36,7 +37,9 @@ class ReservedDisks {
   [[nodiscard]] bool preempted(NodeIndex node) const {
     return (recorded_.at(node)[0] && refuses_writes(node, 0)) || (recorded_.at(node)[1] && refuses_writes(node, 1));
   }
-  [[nodiscard]] bool holds_all(NodeIndex node) const { return holders_[0] == node && holders_[1] == node; }
+  [[nodiscard]] bool holds_all(NodeIndex node) const {
+    return (!reservable_[0] || holders_[0] == node) && (!reservable_[1] || holders_[1] == node);
+  }
   [[nodiscard]] bool refuses_writes(NodeIndex node, agent::PoolIndex pool) const {
     return pool < kPools && holders_.at(pool) == 1 - node;
   }
@@ -55,6 +58,7 @@ class ReservedDisks {
   std::array<std::array<bool, kPools>, 2> kept_{};
   std::array<Duration, 2> sign_times_{};
   std::array<bool, 2> reached_{true, true};
+  std::array<bool, kPools> reservable_{true, true};
   bool counters_move_ = true;
 };
 

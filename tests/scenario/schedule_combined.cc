@@ -89,6 +89,17 @@ constexpr CombinedEvent kCombinedEvents[] = {
        t.world.advance(seconds(6));
        t.set_every_link(false);
      }},
+    {kFault, "cut off without BMCs, then a crash of the partner", 2,
+     [](Target t) {
+       t.world.room().set_reachable(1 - t.node, false);
+       t.set_every_link(false);
+       if (t.pool == 0)
+         t.set_disks(false);
+       else
+         t.world.hang_agent(t.node);
+       t.world.advance(seconds(18));
+       t.world.power_off(1 - t.node);
+     }},
     {kFault, "hang-agent", 1, [](Target t) { t.world.hang_agent(t.node); }},
     {kFault, "restart-agent", 3,
      [](Target t) {

@@ -91,6 +91,7 @@ World::World(const WorldOptions& options)
     }
   }
   if (!replicated_disks_.empty()) turn_copies();
+  for (const agent::PoolIndex pool : {0UL, 1UL}) reserved_disks_.set_reservable(pool, options_.reserves(pool));
   if (options_.frozen_counters) reserved_disks_.freeze_counters();
   for (Node& node : nodes_) {
     for (const agent::PoolPlan& plan : plans_) node.pools.emplace_back(plan.resources.size());

@@ -86,11 +86,12 @@ struct WorldOptions {
   std::optional<NodeIndex> without_signs{};  // it runs an earlier release
   bool frozen_counters = false;              // of the reserved disks
   std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
-  std::array<bool, 2> reserved_pools{};      // all are with Wiring::bmc_then_disks; the first resource reserves
+  std::array<bool, 2> reserved_pools{};  // if none is, all are with Wiring::bmc_then_disks; the first resource reserves
   bool homes_swapped = false;
 
   [[nodiscard]] bool reserves(agent::PoolIndex pool) const {
-    return room.wiring == Wiring::bmc_then_disks || (pool < reserved_pools.size() && reserved_pools.at(pool));
+    const bool all = room.wiring == Wiring::bmc_then_disks && !reserved_pools[0] && !reserved_pools[1];
+    return all || (pool < reserved_pools.size() && reserved_pools.at(pool));
   }
 };
 // Without a silence timeout, so that a story reaches its fence at once.
@@ -400,7 +401,7 @@ class World {
     agent::MailboxSeen told_mailbox;
     std::map<agent::PoolIndex, agent::CopySeen> told_copies;
     Instant copies_told_at;
-    std::array<bool, kAllPools> agreed_earlier{};
+    std::array<agent::StoreAgreement, kAllPools> agreed_earlier{};
     std::string channel;     // of the last notice that counted
     std::deque<Seen> inbox;  // the CCM's ring
     std::optional<heartbeat::Sighting> told_sighting;
@@ -493,7 +494,8 @@ class World {
     std::array<bool, kSpareDisk + 1> held_disks{};
     std::optional<agent::DurableState> backup;
     std::array<int, kAllPools> turns_in_sync{};  // of this boot, in which the partner could report that
-    std::array<bool, kAllPools> copy_agreed{};   // StoreAgreement
+    std::array<agent::StoreAgreement, kAllPools> copy_agreed{};
+    std::array<bool, kAllPools> balloted_alone{};  // since the copies were last in sync
     std::optional<Instant> off_by_hand_at;
     bool in_firmware = false;
     bool shutdown_hangs = false;
@@ -579,7 +581,7 @@ class World {
   [[nodiscard]] bool fit(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool barred(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool cooperates(NodeIndex node) const;
-  [[nodiscard]] bool can_fence(NodeIndex node) const;
+  [[nodiscard]] bool can_fence(NodeIndex node, agent::PoolIndex for_pool) const;
   [[nodiscard]] bool can_stop(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;

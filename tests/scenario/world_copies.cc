@@ -29,12 +29,14 @@ void World::tell_copies(NodeIndex node) {
   for (agent::PoolIndex pool = 0; pool < replicated_disks_.size(); ++pool) {
     int& turns = nodes_[node].turns_in_sync.at(pool);
     if (replicated_disks_[pool].in_sync() && in_touch() && rail_works()) ++turns;
+    if (turns > 0 && replicated_disks_[pool].in_sync() && in_touch()) nodes_[node].balloted_alone.at(pool) = false;
     if (!replicated_disks_[pool].current(node) || replicated_disks_[pool].sole(1 - node)) turns = 0;
   }
   Agent* own = nodes_[node].agent.get();
   for (agent::PoolIndex pool = 0; own != nullptr && pool < replicated_disks_.size(); ++pool) {
     agent::CopySeen seen = replicated_disks_[pool].seen(node);
-    seen.agreed_earlier = own->agreed_earlier.at(pool);
+    seen.agreed_earlier = own->agreed_earlier.at(pool).agreed;
+    seen.witness_earlier = own->agreed_earlier.at(pool).witness;
     const bool first = !own->told_copies.contains(pool);
     if (std::exchange(own->told_copies[pool], seen) == seen && !first) continue;
     own->copies_told_at = std::max(own->copies_told_at, first ? now_ : now_ + vary(kCopyTurn));
@@ -52,7 +54,7 @@ bool World::act_on_copy(NodeIndex node, const agent::Command& command) {
       schedule(vary(kCopyCommandTime), Scope::agent, node, [this, node, done] { step(node, done); });
     });
   } else if (const auto* store = std::get_if<agent::StoreAgreement>(&command)) {
-    nodes_[node].copy_agreed.at(store->pool) = store->agreed;
+    nodes_[node].copy_agreed.at(store->pool) = *store;
   } else if (const auto* drop = std::get_if<agent::DropLink>(&command)) {
     later([this, node, pool = drop->pool] { replicated_disks_[pool].drop_link(node); });
   } else if (const auto* answer = std::get_if<agent::AnswerHold>(&command)) {
@@ -85,6 +87,10 @@ void World::wait_for_copy(NodeIndex node, const agent::RunResource& action, Inst
 // Without the partner's report, the end of a resynchronization is not certain.
 bool World::copy_known_current(NodeIndex node, agent::PoolIndex pool) const {
   const ReplicatedDisk& disk = replicated_disks_[pool];
+  // The partner may have written alone if this node cannot read the witness, or if that shows a ballot of the partner.
+  const bool doubted = options_.policy.lease_arbiter == agent::LeaseArbiter::mailbox && !disk.in_sync() &&
+                       !disk.sole(node) && engine(node) != nullptr && !engine(node)->pool_report(pool).copy_eligible;
+  if (doubted && (!disk_answers(node, 0) || nodes_[1 - node].balloted_alone.at(pool))) return false;
   return disk.current(node) && (disk.sole(node) || nodes_[node].turns_in_sync.at(pool) >= seconds(2) / kCopyTurn);
 }
 
@@ -97,7 +103,9 @@ bool World::copy_allows(NodeIndex node, agent::PoolIndex pool) const {
   if (disk.sole(node) || (cooperates(other) && rail_works())) return true;
   if (!copy_known_current(node, pool)) return false;
   if (disk.in_sync()) return true;
-  return (!powered(other) || paused(other)) && can_fence(node) && carrier(node);
+  if (!powered(other) && engine(node)->pool_report(pool).witnessed && disk_answers(node, 0) && bad_writes_ == 0)
+    return true;
+  return (!powered(other) || paused(other)) && can_fence(node, pool) && carrier(node);
 }
 
 }  // namespace hapair::world

@@ -43,6 +43,8 @@ void World::run_ballot(NodeIndex index, const agent::RunBallot& run) {
   }
   auto proposal = run.proposal;
   if (proposal) proposal->jitter = random_();
+  if (proposal && run.pool < replicated_disks_.size() && !replicated_disks_[run.pool].in_sync())
+    nodes_[index].balloted_alone.at(run.pool) = true;
   carry_ballot(index, run.pool, ballot.begin(now_, proposal));
 }
 

@@ -64,15 +64,15 @@ bool World::cooperates(NodeIndex index) const {
                              [](const auto& each) { return each.what == agent::Inhibited::giveback; });
 }
 
-bool World::can_fence(NodeIndex index) const {
+bool World::can_fence(NodeIndex index, agent::PoolIndex for_pool) const {
   const Node& node = nodes_[index];
   // The partner is spared while it may be serving the only current copy of a pool.
   for (agent::PoolIndex pool = 0; pool < replicated_disks_.size(); ++pool) {
     if (!cooperates(1 - index) && !copy_known_current(index, pool)) return false;
   }
   // With Corosync, quorum decides who may fence.
-  return room_.can_fence(index) && options_.policy.automatic_takeover && !options_.corosync &&
-         node.agent->engine.fences_left(now_) != 0U;
+  return room_.can_fence(index, options_.reserves(for_pool)) && options_.policy.automatic_takeover &&
+         !options_.corosync && node.agent->engine.fences_left(now_) != 0U;
 }
 
 // If its first start has failed, release 0.2.0 retries without preempting.
@@ -132,7 +132,7 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
     };
     const bool may_reset =
         !blocks && !engine(other)->pool_report(pool).resets_used_up && !disks_failed(0) && !disks_failed(1);
-    return can_stop(other, pool) || (may_reset && can_fence(index) && fit(index, 1 - pool));
+    return can_stop(other, pool) || (may_reset && can_fence(index, pool) && fit(index, 1 - pool));
   }
   // A node that has lost its lease may be the one that is cut off, and does not fence for that.
   const agent::PoolReport report = nodes_[index].agent->engine.pool_report(pool);
@@ -140,7 +140,8 @@ bool World::could_serve(NodeIndex index, agent::PoolIndex pool) const {
   // A node that has never seen its partner waits for it, and a partner that boots or was stopped is not fenced.
   const bool agent_hangs = partner.agent_hung && partner.phase < ccm::BootPhase::shutting_down && rail_works() &&
                            partner.phase > ccm::BootPhase::awaiting_giveback && partner.ccm && !partner.wrong_key;
-  return (!partner.powered || agent_hangs) && nodes_[index].agent->saw_partner && can_fence(index) && carrier(index);
+  return (!partner.powered || agent_hangs) && nodes_[index].agent->saw_partner && can_fence(index, pool) &&
+         carrier(index);
 }
 
 bool World::operator_could_serve(agent::PoolIndex pool) const {

@@ -8,7 +8,6 @@ from early_boot import show
 from failure_lab import FailureLab, PoweredServer
 from failures import SHORT_LIMITS, Failures
 from install import expect
-from machine import MachineError
 from stack_lab import LONG_S, wait
 from stack_pair import Pool, StackPair
 
@@ -19,15 +18,14 @@ FAULTS = ("hung-disk", "mains", "disk", "hang", "move", "pause", "freeze", "powe
           "resync")
 # These run once, after the clients have ended.
 PROCEDURES = ("split-brain", "new-pool", "adoption")
-CASES = FAULTS + PROCEDURES
 
 
 class ReplicatingServer(PoweredServer):
     def disk_file(self, disk):
-        return self.path(f"{disk}.img")
+        return f"{self.lab}/{disk}.img" if disk == "mailbox" else self.path(f"{disk}.img")
 
-    def new_disks(self):
-        for disk, size in DISK_BYTES.items():
+    def new_disks(self, sizes=None):
+        for disk, size in (sizes or DISK_BYTES).items():
             with open(self.disk_file(disk), "wb") as file:
                 file.truncate(size)
 
@@ -46,33 +44,43 @@ class DrbdLab(FailureLab):
             server.has_watchdog = False
             server.new_disks()
 
+    def set_up(self, preset):
+        self.start(preset, list(DISK_BYTES), False)
+
 
 class DrbdCases:
-    def __init__(self, lab):
+    lab_class = DrbdLab
+    faults = FAULTS
+    procedures = PROCEDURES
+    init_options = ""
+
+    def __init__(self, lab, pools=POOLS):
         self.lab = lab
-        self.pair = StackPair(lab, list(POOLS), ("4.2",))
+        self.pools = pools
+        self.replicated = [pool for pool in pools if pool.storage == "drbd"]
+        self.pair = StackPair(lab, list(pools), ("4.2",))
 
     def set_up(self):
         alpha, beta = self.lab.servers
-        self.pair.set_up(f"--fence '{self.lab.power[beta].device}' --partner-fence '{self.lab.power[alpha].device}'",
-                         SHORT_LIMITS)
+        self.told = self.pair.set_up(f"--fence '{self.lab.power[beta].device}' --partner-fence "
+                                     f"'{self.lab.power[alpha].device}' {self.init_options}", SHORT_LIMITS)
         self.pair.connect()
         # Some cases keep a pool down for longer than open-iscsi waits.
-        self.lab.client.must("echo 3600 | tee /sys/class/iscsi_session/*/recovery_tmo")
+        if any(pool.service == "iscsi" for pool in self.pools):
+            self.lab.client.must("echo 3600 | tee /sys/class/iscsi_session/*/recovery_tmo")
         self.wait_redundant()
 
     def partner_of(self, server):
         return self.lab.beta if server is self.lab.alpha else self.lab.alpha
 
-    @staticmethod
-    def pool_of(server):
-        return next(pool for pool in POOLS if pool.home == server.node)
+    def pool_of(self, server):
+        return next(pool for pool in self.replicated if pool.home == server.node)
 
     def wait_redundant(self):
         self.pair.wait_home()
         for server in self.lab.servers:
             wait(f"{server.node} is healthy", lambda: server.run("hapair health", LONG_S)[0] == 0)
-            expect(server.must("cat /proc/drbd").count("ds:UpToDate/UpToDate") >= len(POOLS),
+            expect(server.must("cat /proc/drbd").count("ds:UpToDate/UpToDate") >= len(self.replicated),
                    f"health on {server.node} is ok only after the resynchronization")
             expect("Split-Brain" not in server.must("dmesg"), f"{server.node} has seen no split brain")
         self.pair.wait_writes()
@@ -82,7 +90,7 @@ class DrbdCases:
              lambda: server.replication(pool).get("copy") == state)
 
     def wait_alone(self, server):
-        self.pair.wait_served(server, POOLS)
+        self.pair.wait_served(server, self.pools)
         self.pair.wait_writes()
 
     def boot(self, server):
@@ -244,8 +252,9 @@ class DrbdCases:
     def compare_copies(self):
         alpha = self.lab.alpha
         alpha.must("drbdadm verify all", LONG_S)
-        wait("DRBD has compared the copies", lambda: alpha.must("dmesg").count("Online verify done") == len(POOLS))
-        expect(alpha.must("cat /proc/drbd").count(" oos:0\n") == len(POOLS), "the copies are equal")
+        count = len(self.replicated)
+        wait("DRBD has compared the copies", lambda: alpha.must("dmesg").count("Online verify done") == count)
+        expect(alpha.must("cat /proc/drbd").count(" oos:0\n") == count, "the copies are equal")
 
     def split_brain(self):
         """An operator accepts a stale copy, and discards the other when it returns."""
@@ -280,7 +289,8 @@ class DrbdCases:
         beta.must("systemd-run /root/partner_shell 10.9.0.2")
         show(alpha.must(f"hapair pool add {pool.option().removeprefix('--pool')} {via}", LONG_S))
         self.lab.on_servers(lambda server: server.must(f"hapair drbd create {pool.name} --yes", LONG_S))
-        wait("the larger disk is refused", lambda: "is smaller" in beta.run(f"hapair drbd first {pool.name}", LONG_S)[1])
+        wait("the larger disk is refused",
+             lambda: "is smaller" in beta.run(f"hapair drbd first {pool.name}", LONG_S)[1])
         alpha.must(f"hapair drbd first {pool.name} --yes", LONG_S)
         self.pair.wait_served(alpha, [pool])
         wait("the new pool moves", lambda: alpha.run(f"hapair pool move {pool.name} beta --wait", LONG_S)[0] == 0)
@@ -309,26 +319,10 @@ class DrbdCases:
 
     def run(self, cases, nodes):
         self.set_up()
-        for case in [case for case in cases if case in FAULTS]:
+        for case in [case for case in cases if case in self.faults]:
             for victim in [server for server in self.lab.servers if server.node in nodes]:
                 self.run_case(case, victim)
         self.pair.verify()
         self.compare_copies()
-        for case in [case for case in PROCEDURES if case in cases]:
+        for case in [case for case in self.procedures if case in cases]:
             getattr(self, case.replace("-", "_"))()
-
-
-def scenario(lab, built, given):
-    built(given.preset, "ccmd", "hapaird", "hapair")
-    drbd_lab = DrbdLab(lab.folder)
-    lab.machines = drbd_lab.machines
-    try:
-        drbd_lab.start(given.preset, list(DISK_BYTES), False)
-        DrbdCases(drbd_lab).run(given.case or CASES, given.node or ("alpha", "beta"))
-    except MachineError:
-        for server in filter(PoweredServer.pid, drbd_lab.servers):
-            show(server.run("hapair status; hapair events --last 30; cat /proc/drbd; dmesg | tail -n 30")[1])
-        raise
-    finally:
-        drbd_lab.down()
-    return 0

@@ -10,7 +10,7 @@ from early_boot import show
 from failure_lab import boot_options
 from stack_figures import cib_of, start_pacemaker
 from stack_lab import LONG_S, Server, StackLab, wait
-from stack_outage import FENCE_AGENT, Outages, spread
+from stack_outage import FENCE_AGENT, Outages, longest_pauses, spread, write_times
 from stack_pair import Pool
 from stack_story import run_in_lab
 
@@ -54,13 +54,13 @@ class DrbdOutages(Outages):
         return "ds:UpToDate/UpToDate" in self.owner.run("cat /proc/drbd")[1] and super().is_ready()
 
     def trial(self, fault):
-        since = {name: float(words[2]) for name, words in self.pair.last_lines().items()}
+        since = write_times(self.pair)
         if fault == "owner off":
             self.owner, self.standby = self.standby, self.owner
         self.standby.power_off()
         self.owner.must("echo off >/tmp/partner-power")
         self.pair.wait_writes()
-        pause = max(self.longest_pauses(since).values())
+        pause = max(longest_pauses(self.pair, since).values())
         show(f"{self.system}, {fault} ({self.standby.node}): {pause:.2f} s")
         self.owner.must("echo on >/tmp/partner-power")
         self.lab.boot(self.standby)

@@ -170,6 +170,7 @@ class FailureLab(StackLab):
     """With `reservable`, the disks are LUNs of the client's LIO target. Otherwise they are shared virtio disks."""
     server_class = PoweredServer
     client_class = Array
+    own_disks = ()  # each server has these for itself
 
     def __init__(self, folder, reservable):
         super().__init__(folder)
@@ -183,7 +184,7 @@ class FailureLab(StackLab):
         """Returns each disk's path on the servers."""
         self.make_disks(preset, disks, zfs)
         for server in self.servers:
-            server.disks = () if self.reservable else disks
+            server.disks = (*(() if self.reservable else disks), *self.own_disks)
             self.power[server].plug_in()
         self.boot(self.client)
         self.on_servers(PoweredServer.wait_multi_user)

@@ -24,6 +24,11 @@ class Pool:
     settings: str = ""  # more for --pool
     folders: tuple = ()  # for exports
     partitions: int = 0  # each is a LUN or namespace
+    layer: str = ""  # lvm or zfs, on top of drbd
+
+    @property
+    def on_zfs(self):
+        return "zfs" in (self.storage, self.layer)
 
     @property
     def path(self):
@@ -31,7 +36,7 @@ class Pool:
 
     @property
     def directory(self):
-        return f"/{self.name}/data" if self.storage == "zfs" else f"/srv/{self.name}"
+        return f"/{self.name}/data" if self.on_zfs else f"/srv/{self.name}"
 
     @property
     def inside(self):
@@ -63,10 +68,10 @@ class Pool:
     def option(self):
         storage = f"device={self.path}" if self.storage == "disk" else f"{self.storage}={self.name}/data"
         if self.storage == "drbd":
-            storage = f"drbd={self.path}"
+            storage = f"drbd={self.path}" + f",{self.layer}={self.name}/data" * bool(self.layer)
         if self.partitions:
             storage += "-part1" + "".join(f",lun={self.path}-part{n}" for n in range(2, self.partitions + 1))
-        directory = f",directory={self.directory}" * (self.has_files and self.storage != "zfs")
+        directory = f",directory={self.directory}" * (self.has_files and not self.on_zfs)
         return "--pool " + shlex.quote(f"name={self.name},home={self.home},{storage}{directory},"
                                        f"ip={self.address}/24,service={self.service},{self.settings}")
 
@@ -197,7 +202,7 @@ class StackPair:
             config = read_config(server)
             work(next(pool for pool in config["pools"] if pool["name"] == name)["resources"])
             server.put("/etc/hapair/hapair.json", json.dumps(config).encode())
-            said.append(server.must("sync && hapair reload", LONG_S))
+            said.append(server.must("sync && hapair reload", 3 * LONG_S))
         return said[0]
 
     def wait_locks(self, server, pools):

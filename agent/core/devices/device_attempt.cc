@@ -75,12 +75,12 @@ bool DeviceAttempt::delays_disks() const {
   const auto takes_disks_later = [this](const DeviceState* other) {
     return other->plan().status == StatusMeaning::reservation && other->plan().level > plan().level;
   };
-  return ends_node(plan().status) && !round_.partner_runs && std::ranges::any_of(round_.devices, takes_disks_later);
+  return ends_node(plan().status) && !round_.spares_disks && std::ranges::any_of(round_.devices, takes_disks_later);
 }
 
 std::string DeviceAttempt::reason_to_skip(Instant now) const {
-  if (plan().status == StatusMeaning::reservation && round_.partner_runs)
-    return round_.partner + " is still running, so taking only its disks would prove nothing";
+  if (plan().status == StatusMeaning::reservation && round_.spares_disks)
+    return "taking only the disks of " + round_.partner + " would prove nothing";
   if (delays_disks() && state().unresponsive(now)) return "it does not answer status queries";
   return state().refusal();
 }

@@ -24,7 +24,7 @@ struct RoundContext {
   PowerRestore& restore;
   std::string partner;
   std::optional<Turns> turns;
-  bool partner_runs = false;  // see StartFence
+  bool spares_disks = false;  // see StartFence
   PowerOn power_on = PowerOn::as_configured;
 };
 

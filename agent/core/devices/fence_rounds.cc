@@ -10,7 +10,7 @@ namespace hapair::agent {
 
 void FenceRounds::begin(Instant now, const std::string& partner, const StartFence& how) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
-  round_.emplace(Round{.context = {devices_, out_, restore_, partner, how.turns, how.partner_runs, how.power_on},
+  round_.emplace(Round{.context = {devices_, out_, restore_, partner, how.turns, how.spares_disks, how.power_on},
                        .began_at = now,
                        .due = now});
   restore_.pause();
@@ -124,6 +124,8 @@ std::optional<std::size_t> FenceRounds::take_answer(Instant now, Round& round, c
   if (answer.result == FenceResult::confirmed) {
     report.by_partner = poison;
     report.by_disks = (round.confirmed.empty() || report.by_disks) && !poison && !ends_node(plan.status);
+    report.by_reservation =
+        (round.confirmed.empty() || report.by_reservation) && plan.status == StatusMeaning::reservation;
     if (!in_level()) {
       report.result = FenceResult::confirmed;
       report.reason.clear();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <ranges>
 
 #include "agent/core/messages/fence_messages.h"
 #include "agent/core/model/transitions.h"
@@ -18,6 +19,11 @@ namespace {
 
 constexpr Duration kLateVerdict = std::chrono::milliseconds(50);  // an uneventful heartbeat is queued for up to 20 ms
 constexpr Duration kQueueDrained = std::chrono::milliseconds(10);
+
+// In a pair with both kinds of pool, a preemption permits only the reserved ones.
+bool outside_reservations(const EngineConfig& config, PoolIndex pool) {
+  return !config.pools[pool].reserves_disks && std::ranges::any_of(config.pools, &PoolPlan::reserves_disks);
+}
 
 template <class Condition>
 std::vector<PoolIndex> claims_awaiting_proof(const Pools& pools, Condition condition) {
@@ -87,7 +93,10 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
   if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
   const bool beyond_limit = fence_.counted() && limit_.exceeded(now);
   out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts, beyond_limit});
-  out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due),
+  bool disks_help = false;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i)
+    disks_help |= view_.pools[i].claims() && !outside_reservations(view_.config, i);
+  out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due) || !disks_help,
                        beyond_limit ? PowerOn::never : power_on()});
 }
 
@@ -210,9 +219,15 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, const std::ve
   history_.record(now, report);
   out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
-  if (!report.by_partner) partner_.prove_down();
+  // A pool that the proof does not cover keeps its claim, and the next round is for that pool.
+  const auto covers = [&](PoolIndex pool) {
+    return !report.by_reservation || !outside_reservations(view_.config, pool);
+  };
+  if (!report.by_partner && std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()), covers))
+    partner_.prove_down();
   proofs_.on_fence(report, fence_.round(), power_.number());
   for (const PoolIndex pool : claims) {
+    if (!covers(pool)) continue;
     const bool taken = driver_.fire(
         now, pool,
         Trigger{PoolEvent::fence_confirmed, view_.pools[pool].decision(), view_.ownership.fence_permit(pool, report)});

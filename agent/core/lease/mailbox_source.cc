@@ -9,19 +9,23 @@ namespace {
 
 // The delay after an undecided ballot that gave no retry time.
 constexpr Duration kBallotRetry = std::chrono::seconds(1);
+// How often a node renews the lease of a copy that it does not serve.
+constexpr Duration kCopyRenewal = std::chrono::seconds(1);
 
 }  // namespace
 
 MailboxSource::MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store,
                              const PartnerTracker& partner, const Pools& pools, const LeaseBasis& basis,
-                             const PartnerLeases& partner_leases)
+                             const PartnerLeases& partner_leases, CopyLeases& copy_leases, WitnessBallots& witness)
     : config_(config),
       out_(out),
       store_(store),
       partner_(partner),
       pools_(pools),
       basis_(basis),
-      partner_leases_(partner_leases) {}
+      partner_leases_(partner_leases),
+      copy_leases_(copy_leases),
+      witness_(witness) {}
 
 std::vector<LeaseSource::Check> MailboxSource::on_disks_read(Instant now, const OwnershipSeen& event) {
   if (event.pool >= slots_.size()) return {};
@@ -29,6 +33,7 @@ std::vector<LeaseSource::Check> MailboxSource::on_disks_read(Instant now, const 
   if (!slot.own || event.look.began <= slot.checked_at) return {};
   slot.checked_at = event.look.began;
   slot.shows = event.look.shows;
+  copy_leases_.on_checked(event.pool, event.look);
   const bool recovered = now - slot.checked_at < basis_.duration() / 2 && std::exchange(slot.loss_logged, false);
   if (recovered) out_.log(now, event.pool, 0, msg::MailboxBack{});
   return {{event.pool, slot.checked_at, recovered}};
@@ -40,16 +45,23 @@ void MailboxSource::on_ballot_done(Instant now, const BallotDone& event) {
   const Ballot purpose = std::exchange(slot.running, Ballot::none);
   const BallotOutcome& outcome = event.outcome;
   slot.newest = outcome.decided;
+  slot.vote = outcome.vote;
   switch (outcome.kind) {
     case BallotOutcome::Kind::known:
       slot.current = true;
+      copy_leases_.on_learned(event.pool, slot.began_at, outcome);
+      if (copy_leases_.applies(event.pool) && !slot.own && std::exchange(slot.loss_logged, false))
+        out_.log(now, event.pool, 0, msg::MailboxBack{});
       break;
     case BallotOutcome::Kind::decided:
       slot.current = true;
+      copy_leases_.on_learned(event.pool, slot.began_at, outcome);
+      witness_.on_decided(now, event.pool, outcome.decided.value.epoch);
       if (purpose == Ballot::claim) take_claim(now, event.pool);
       break;
     case BallotOutcome::Kind::overtaken:
       slot.current = true;
+      copy_leases_.on_learned(event.pool, slot.began_at, outcome);
       slot.ballot_at = now + kBallotRetry / 10;
       return;
     case BallotOutcome::Kind::lost:
@@ -132,16 +144,9 @@ void MailboxSource::update(Instant now, PoolIndex pool) {
 bool MailboxSource::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
   Slot& slot = slots_[pool];
   if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none && now >= ballot_at(pool, ballot)) {
-    RunBallot run{.pool = pool};
-    if (ballot != Ballot::learn) {
-      run.proposal = Proposal{.epoch = ballot == Ballot::claim ? store_.durable(pool).claim : store_.wanted(pool).epoch,
-                              .owner = config_.own_side(),
-                              .rests_on = slot.newest->instance};
-    }
-    slot.running = ballot;
-    slot.ballot_at = now + kBallotRetry;
-    slot.current = false;
-    out_.send(run);
+    begin_ballot(now, pool, ballot);
+  } else if (const auto due = reread_at(pool); due && now >= *due) {
+    begin_ballot(now, pool, Ballot::learn);
   }
   if (!slot.own || !pools_[pool].may_run() || now < slot.read_at) return false;
   slot.read_at = now + renewal_interval(basis_.duration());
@@ -149,10 +154,30 @@ bool MailboxSource::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
   return true;
 }
 
+void MailboxSource::begin_ballot(Instant now, PoolIndex pool, Ballot ballot) {
+  Slot& slot = slots_[pool];
+  RunBallot run{.pool = pool};
+  if (ballot != Ballot::learn) {
+    const Epoch held = store_.wanted(pool).epoch;
+    const Epoch known = std::max({held, slot.newest->value.epoch, slot.vote ? slot.vote->epoch : Epoch()});
+    const Epoch epoch = ballot == Ballot::claim ? store_.durable(pool).claim
+                        : ballot == Ballot::own ? held
+                                                : known.next();
+    run.proposal = Proposal{.epoch = epoch, .owner = config_.own_side(), .rests_on = slot.newest->instance};
+    witness_.on_begun(pool, known);
+  }
+  slot.running = ballot;
+  slot.began_at = now;
+  slot.ballot_at = now + kBallotRetry;
+  slot.current = false;
+  out_.send(run);
+}
+
 void MailboxSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const {
   if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none)
     wakeup.if_ahead(ballot_at(pool, ballot));
   if (slots_[pool].own && pools_[pool].may_run()) wakeup.if_ahead(slots_[pool].read_at);
+  wakeup.if_ahead(reread_at(pool));
   wakeup.if_ahead(expiry_at(pool));
 }
 
@@ -164,6 +189,7 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
   const Slot& slot = slots_[pool];
   if (slot.running != Ballot::none) return Ballot::none;
   const bool known = slot.current && slot.newest;
+  if (const Ballot ballot = next_witness_ballot(pool); ballot != Ballot::none) return ballot;
   if (runs(pool)) {
     if (slot.own) return Ballot::none;
     if (!known) return Ballot::learn;
@@ -178,6 +204,25 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
     return slot.newest->value.epoch >= store_.durable(pool).armed ? Ballot::claim : Ballot::none;
   }
   return partner_leases_.may_arm(pool) ? Ballot::learn : Ballot::none;
+}
+
+// The owner also completes a vote that a failed ballot has left, because the partner cannot take that for harmless.
+MailboxSource::Ballot MailboxSource::next_witness_ballot(PoolIndex pool) const {
+  const Slot& slot = slots_[pool];
+  const bool owns = copy_leases_.applies(pool) && slot.own && runs(pool);
+  if (!owns && !witness_.wants_ballot(pool)) return Ballot::none;
+  if (!slot.current || !slot.newest) return Ballot::learn;
+  const bool unfinished = owns && slot.vote && slot.vote->owner == config_.own_side();
+  // A decision for this node would hide the partner's claim from the reads that renew the lease.
+  const bool hides_claim = (slot.own || store_.leased(pool)) && slot.newest->value.owner != config_.own_side();
+  const bool wanted = unfinished || witness_.wants_ballot(pool);
+  return wanted && !hides_claim && copy_leases_.clean(pool) ? Ballot::witness : Ballot::none;
+}
+
+std::optional<Instant> MailboxSource::reread_at(PoolIndex pool) const {
+  const Slot& slot = slots_[pool];
+  if (!copy_leases_.applies(pool) || slot.own || slot.running != Ballot::none) return std::nullopt;
+  return std::max(slot.began_at + kCopyRenewal, slot.ballot_at);
 }
 
 // Wait for the silence timeout, because a committed claim stops even an owner that was only briefly silent.

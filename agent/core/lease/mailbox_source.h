@@ -12,6 +12,7 @@
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/partner_leases.h"
+#include "agent/core/lease/witness_ballots.h"
 #include "agent/core/messages/lease_messages.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
@@ -20,6 +21,7 @@
 #include "agent/core/model/wakeup.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
+#include "agent/core/partner/copy_leases.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
@@ -29,7 +31,8 @@ namespace hapair::agent {
 class MailboxSource final : public LeaseSource {
  public:
   MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
-                const Pools& pools, const LeaseBasis& basis, const PartnerLeases& partner_leases);
+                const Pools& pools, const LeaseBasis& basis, const PartnerLeases& partner_leases,
+                CopyLeases& copy_leases, WitnessBallots& witness);
 
   std::vector<Check> on_disks_read(Instant now, const OwnershipSeen& event) override;
   void on_ballot_done(Instant now, const BallotDone& event) override;
@@ -58,12 +61,14 @@ class MailboxSource final : public LeaseSource {
   [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override;
 
  private:
-  enum class Ballot : std::uint8_t { none, learn, own, claim };
+  enum class Ballot : std::uint8_t { none, learn, own, claim, witness };
   struct Slot {
     Ballot running = Ballot::none;
+    Instant began_at;   // of the newest ballot
     Instant ballot_at;  // the earliest start of the next ballot
     std::optional<ccm::OwnershipDecision> newest;
-    bool current = false;  // `newest` was learned in the pool's current state
+    std::optional<ccm::OwnershipValue> vote;  // in the instance after `newest`
+    bool current = false;                     // `newest` was learned in the pool's current state
     std::optional<ccm::OwnershipDecision> own;
     Instant checked_at;
     Instant read_at;
@@ -73,6 +78,7 @@ class MailboxSource final : public LeaseSource {
     Instant claim_committed_at;
   };
 
+  void begin_ballot(Instant now, PoolIndex pool, Ballot ballot);
   void take_ownership(Instant now, PoolIndex pool);
   void take_claim(Instant now, PoolIndex pool);
   void log_loss(Instant now, PoolIndex pool, std::optional<BallotOutcome::Kind> ballot);
@@ -80,6 +86,8 @@ class MailboxSource final : public LeaseSource {
   // The epoch at which the partner is known to own the pool.
   [[nodiscard]] std::optional<Epoch> partner_epoch(PoolIndex pool) const;
   [[nodiscard]] Ballot next_ballot(PoolIndex pool, bool claim_holds) const;
+  [[nodiscard]] Ballot next_witness_ballot(PoolIndex pool) const;
+  [[nodiscard]] std::optional<Instant> reread_at(PoolIndex pool) const;
   [[nodiscard]] Instant ballot_at(PoolIndex pool, Ballot ballot) const;
 
   const EngineConfig& config_;
@@ -89,6 +97,8 @@ class MailboxSource final : public LeaseSource {
   const Pools& pools_;
   const LeaseBasis& basis_;
   const PartnerLeases& partner_leases_;
+  CopyLeases& copy_leases_;
+  WitnessBallots& witness_;
   std::vector<Slot> slots_ = std::vector<Slot>(pools_.size());
 };
 

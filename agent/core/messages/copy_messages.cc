@@ -46,6 +46,8 @@ Message HoldEnded::render(const Names& names) const {
       return resumed(fmt::format("{} has marked its copy as outdated", names.partner));
     case Cause::partner_off:
       return resumed(fmt::format("{} has been down since its copy was last connected", names.partner));
+    case Cause::witness:
+      return resumed(fmt::format("the witness has chosen this copy, and the one on {} has expired", names.partner));
     case Cause::not_owner:
     case Cause::not_current:
       break;

@@ -23,7 +23,7 @@ struct WritesHeld {
 };
 
 struct HoldEnded {
-  enum class Cause : std::uint8_t { link_back, partner_outdated, partner_off, not_owner, not_current };
+  enum class Cause : std::uint8_t { link_back, partner_outdated, partner_off, witness, not_owner, not_current };
   Cause cause{};
   [[nodiscard]] Message render(const Names& names) const;
 };

@@ -18,7 +18,7 @@ enum class CopyState : std::uint8_t {
 std::string_view text_of(CopyState state);
 constexpr bool is_current(CopyState state) { return state == CopyState::current || state == CopyState::sole; }
 
-// What the owner asks of its partner while writes are held. Wire format.
+// What a node asks of its partner, chiefly while writes are held. Wire format.
 enum class CopyRequest : std::uint8_t {
   none = 0,
   prepare = 1,  // acknowledge this status, which withdraws the answer to any earlier request

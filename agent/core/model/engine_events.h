@@ -119,6 +119,7 @@ struct EngineConfig {
 
   [[nodiscard]] bool at_home(PoolIndex pool) const { return pools[pool].home == self; }
   [[nodiscard]] ccm::PairSide own_side() const { return ccm::side_of(self, partner); }
+  [[nodiscard]] bool has_witness() const { return policy.lease_arbiter == LeaseArbiter::mailbox; }
 };
 
 // Events.
@@ -215,6 +216,12 @@ struct StorageChecked {  // answers CheckStorage
   std::uint64_t serial = 0;
   std::string holder{};  // a sentence that names what can still write to the storage; empty: it is free
 };
+// What a restarted hapaird must know about a pool's witness. Empty without one.
+struct WitnessRecord {
+  Epoch harmless{};               // see CopyLeases
+  std::uint64_t promised_on = 0;  // the mailbox_digest() of the partner's promise; 0: none
+  bool operator==(const WitnessRecord&) const = default;
+};
 // This node's copy of a replicated pool. Sent on a change, and first before any ActionDone of that pool.
 //
 // The provider holds a pool's writes, and its start, while the link is down and the partner's copy may be current. It
@@ -223,9 +230,11 @@ struct CopySeen {
   PoolIndex pool = 0;
   CopyState state = CopyState::unknown;
   bool linked = false;
-  std::uint64_t connections = 0;  // changes each time the link comes up
-  std::uint64_t hold = 0;         // another number for each hold; 0: none
-  bool agreed_earlier = false;    // the last StoreAgreement of an earlier hapaird in this boot
+  std::uint64_t connections = 0;    // changes each time the link comes up
+  std::uint64_t hold = 0;           // another number for each hold; 0: none
+  bool agreed_earlier = false;      // the last StoreAgreement of an earlier hapaird in this boot
+  WitnessRecord witness_earlier{};  // the same
+  bool in_use = false;              // this node may write to it
   bool operator==(const CopySeen&) const = default;
 };
 struct CopyOutdated {  // answers OutdateCopy
@@ -365,7 +374,7 @@ struct CheckStorage {
 // One round through the configured fence devices.
 struct StartFence {
   std::optional<Turns> turns{};  // empty if the partner cannot be fencing too, or an operator asked
-  bool partner_runs = false;     // its pools may be healthy, so do not fence by taking only its disks
+  bool spares_disks = false;     // its pools may be healthy, or no pool that waits has reserved disks
   PowerOn power_on = PowerOn::as_configured;
 };
 struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
@@ -414,10 +423,12 @@ struct PoolsChanged {
 struct OutdateCopy {  // one per pool at a time
   PoolIndex pool = 0;
 };
-// Whether the partner has confirmed that this node's copy is current. Kept until the next boot.
+// Whether the partner has confirmed that this node's copy is current. Kept until the next boot, and stored before the
+// same step's status is published.
 struct StoreAgreement {
   PoolIndex pool = 0;
   bool agreed = false;
+  WitnessRecord witness{};
 };
 struct DropLink {  // the partner is down, so end the replication link now instead of waiting for its timeout
   PoolIndex pool = 0;
@@ -496,6 +507,7 @@ struct PoolReport {
   CopyState partner_copy = CopyState::none;  // `none` also while the partner does not answer
   bool copy_eligible = true;
   bool writes_held = false;
+  bool witnessed = false;  // the witness can let this node write alone
 };
 
 }  // namespace hapair::agent

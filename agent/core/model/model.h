@@ -83,10 +83,11 @@ struct FenceReport {
   std::string device;  // which one answered last
   std::string reason;  // empty if confirmed
   Duration took{};
-  bool by_operator = false;  // `device` then names the operator
-  bool by_partner = false;   // the partner runs, and confirms that it has stopped every pool (poison)
-  bool by_disks = false;     // only its disks were taken, so it may still run
-  bool by_query = false;     // the power was off already; nothing was switched
+  bool by_operator = false;     // `device` then names the operator
+  bool by_partner = false;      // the partner runs, and confirms that it has stopped every pool (poison)
+  bool by_disks = false;        // only its disks were taken, so it may still run
+  bool by_query = false;        // the power was off already; nothing was switched
+  bool by_reservation = false;  // with by_disks: only its reserved disks were taken
 };
 
 // The highest valid epoch. It leaves room for additions without overflow.

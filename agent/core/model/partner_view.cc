@@ -70,6 +70,7 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry, bool re
 
 constexpr unsigned kReloadingAt = 16;
 constexpr unsigned kTargetsAt = 17;
+constexpr std::uint32_t kBoundByWitness = 1U << 15U;  // earlier releases ignore it as an unknown fault
 
 std::uint64_t mixed_words(const ccm::AgentBlockLayout& block) {
   return std::uint64_t{node_word(block, NodeField::mixed_high)} << 32U | node_word(block, NodeField::mixed_low);
@@ -83,7 +84,8 @@ void read_node_fields(const ccm::AgentBlockLayout& block, PartnerView& view) {
   view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeField::fence_wait_ms)),
                                   std::chrono::milliseconds(node_word(block, NodeField::fence_acting_ms))};
   view.standby = {{node_word(block, NodeField::own_standby)}, {node_word(block, NodeField::partner_standby)}};
-  view.faults = static_cast<std::uint16_t>(node_word(block, NodeField::faults));
+  view.faults = static_cast<std::uint16_t>(node_word(block, NodeField::faults) & ~kBoundByWitness);
+  view.bound_by_witness = (node_word(block, NodeField::faults) & kBoundByWitness) != 0;
   view.reloading = (mixed_words(block) >> kReloadingAt & 1U) != 0;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     view.fence_targets.at(i) =
@@ -106,7 +108,9 @@ void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) 
   set_node_field(block, NodeField::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
   set_node_field(block, NodeField::own_standby, view.standby.own.bits);
   set_node_field(block, NodeField::partner_standby, view.standby.partner.bits);
-  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.unready} << 16U | view.faults.node);
+  set_node_field(
+      block, NodeField::faults,
+      std::uint32_t{view.faults.unready} << 16U | view.faults.node | (view.bound_by_witness ? kBoundByWitness : 0));
   std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);

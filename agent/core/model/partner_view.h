@@ -100,8 +100,9 @@ struct PartnerView {
   std::uint16_t faults = 0;     // NodeFaults::node
   bool reloading = false;       // it is starting resources that its digests do not show yet
   FenceTargets fence_targets{};
-  bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
-  bool replicates = false;  // it has replicated pools, and can read PublishedCopy
+  bool shows_life = false;        // it writes signs of life to the disks during a silence (DiskSigns)
+  bool replicates = false;        // it has replicated pools, and can read PublishedCopy
+  bool bound_by_witness = false;  // the promise of CopyLeases
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -151,6 +152,7 @@ struct PublishedView {
   FenceTargets fence_targets{};
   bool shows_life = false;
   bool replicates = false;
+  bool bound_by_witness = false;
   bool operator==(const PublishedView&) const = default;
 };
 
@@ -160,7 +162,7 @@ enum class NodeField : std::uint8_t {
   fence_acting_ms = 1,
   own_standby = 2,
   partner_standby = 3,
-  faults = 4,        // NodeFaults: `node` in the lower half
+  faults = 4,        // NodeFaults: `node` in the lower 15 bits, then `bound_by_witness`, then `unready`
   relay_wanted = 5,  // set by the daemon; see agent/daemon/relay/relay.h
   // Words 6 and 7 are one 64-bit number. From its lowest bit: PartnerPool::in_use of each entry (16 bits), `reloading`
   // (1), two FenceTargets (23 each), and the daemon's kDecryptsRelay (1).

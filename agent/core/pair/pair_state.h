@@ -50,7 +50,8 @@ struct PairState {
   PoisonState poison;
   Evacuation evacuation;
   PartnerTracker partner{config, out};
-  Copies copies{config, out, store, partner};
+  CopyLeases copy_leases{config, lifecycle, partner};
+  Copies copies{config, out, store, partner, copy_leases};
   DiskContact contact{out, partner};
   PartnerOwnership ownership{config, store, partner};
   Publisher publisher{config, out, lifecycle, store, partner, contact};

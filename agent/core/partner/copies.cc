@@ -12,8 +12,9 @@ bool lags(CopyState state, bool linked) {
 
 }  // namespace
 
-Copies::Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner)
-    : config_(config), out_(out), store_(store), partner_(partner), entries_(config.pools.size()) {
+Copies::Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
+               const CopyLeases& leases)
+    : config_(config), out_(out), store_(store), partner_(partner), leases_(leases), entries_(config.pools.size()) {
   for (PoolIndex i = 0; i < entries_.size(); ++i)
     entries_[i].own = {.pool = i, .state = replicated(i) ? CopyState::unknown : CopyState::none};
 }
@@ -22,8 +23,11 @@ void Copies::on_seen(Instant now, const CopySeen& seen) {
   const CopySeen before = std::exchange(entries_[seen.pool].own, seen);
   Entry& entry = entries_[seen.pool];
   if (seen.agreed_earlier && entry.agreement == Agreement::not_heard) {
-    entry.agreement = Agreement::confirmed;
+    // Without the witness that an earlier hapaird had, this one cannot tell whether the partner writes alone.
+    const bool lost_witness = seen.witness_earlier != WitnessRecord{} && !leases_.applies(seen.pool);
+    entry.agreement = lost_witness ? Agreement::doubted : Agreement::confirmed;
     entry.stored = true;
+    entry.stored_witness = seen.witness_earlier;
   }
   if (!is_current(seen.state)) entry.agreement = Agreement::doubted;
   if (before.state != seen.state || before.linked != seen.linked)
@@ -36,9 +40,16 @@ void Copies::follow_partner() {
     Entry& entry = entries_[i];
     if (theirs != CopyState::none && is_current(entry.own.state))
       entry.agreement = theirs == CopyState::sole ? Agreement::doubted : Agreement::confirmed;
-    const bool agreed = entry.agreement == Agreement::confirmed;
-    if (std::exchange(entry.stored, agreed) != agreed) out_.send(StoreAgreement{i, agreed});
   }
+}
+
+void Copies::store_agreement(PoolIndex pool, const WitnessRecord& witness) {
+  Entry& entry = entries_[pool];
+  const bool agreed = entry.agreement == Agreement::confirmed;
+  const WitnessRecord kept = agreed ? witness : WitnessRecord{};
+  if (entry.stored != agreed || entry.stored_witness != kept) out_.send(StoreAgreement{pool, agreed, kept});
+  entry.stored = agreed;
+  entry.stored_witness = kept;
 }
 
 PublishedCopy Copies::partners(PoolIndex pool) const {
@@ -50,7 +61,7 @@ bool Copies::eligible(PoolIndex pool) const {
   if (!replicated(pool)) return true;
   if (own(pool).state == CopyState::sole) return partners(pool).state != CopyState::sole;
   const Agreement agreement = entries_[pool].agreement;
-  return own(pool).state == CopyState::current &&
+  return own(pool).state == CopyState::current && (own(pool).in_use || leases_.allows_start(pool)) &&
          (agreement == Agreement::confirmed || (agreement == Agreement::not_heard && store_.wanted(pool).held));
 }
 

@@ -7,17 +7,20 @@
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/ownership/ownership_store.h"
+#include "agent/core/partner/copy_leases.h"
 #include "agent/core/partner/partner_tracker.h"
 
 namespace hapair::agent {
 
 class Copies {
  public:
-  Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner);
+  Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
+         const CopyLeases& leases);
 
   void on_seen(Instant now, const CopySeen& seen);
   // Called at every step.
   void follow_partner();
+  void store_agreement(PoolIndex pool, const WitnessRecord& witness);
 
   [[nodiscard]] bool replicated(PoolIndex pool) const { return config_.pools[pool].replicated; }
   [[nodiscard]] const CopySeen& own(PoolIndex pool) const { return entries_[pool].own; }
@@ -41,12 +44,14 @@ class Copies {
     CopySeen own;
     Agreement agreement = Agreement::not_heard;
     bool stored = false;  // the last StoreAgreement
+    WitnessRecord stored_witness;
   };
 
   const EngineConfig& config_;
   Outbox& out_;
   const OwnershipStore& store_;
   const PartnerTracker& partner_;
+  const CopyLeases& leases_;
   std::vector<Entry> entries_;
 };
 

@@ -24,7 +24,7 @@ class PartnerOwnership {
   void follow(PoolIndex pool, PoolState state);
   // Records the boot ID under which the partner asks for the pool, so that only a later boot counts as a reboot.
   void note_asking_boot(PoolIndex pool, PoolState state);
-  // The cluster has seen the pool served at `epoch`.
+  // The cluster or the witness has seen the pool served at `epoch`.
   void raise_epoch_floor(PoolIndex pool, Epoch epoch) { floors_[pool] = std::max(floors_[pool], epoch); }
 
   [[nodiscard]] bool partner_holds(PoolIndex pool, PoolState state) const;

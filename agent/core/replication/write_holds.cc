@@ -10,6 +10,7 @@ void WriteHolds::run(Instant now) {
     drop_dead_link(i);
     follow_hold(now, i);
     if (request(i) != CopyRequest::none) decide(now, i);
+    witness_.set_needed(i, awaits_proof(i) && !view_.partner.responds());
   }
 }
 
@@ -60,6 +61,8 @@ void WriteHolds::decide(Instant now, PoolIndex pool) {
   if (!is_current(view_.copies.own(pool).state)) return answer(now, pool, HoldAnswer::refused, Cause::not_current);
   if (proofs_.proven(pool) && view_.copies.eligible(pool))
     return answer(now, pool, HoldAnswer::partner_off, Cause::partner_off);
+  if (witness_.proven(now, pool) && view_.copies.eligible(pool))
+    return answer(now, pool, HoldAnswer::partner_outdated, Cause::witness);
   if (entry.request == CopyRequest::prepare) {
     if (view_.partner.has_seen(entry.prepared_serial)) entry.request = CopyRequest::outdate;
   } else if (view_.copies.partners(pool).outdated) {

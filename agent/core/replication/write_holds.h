@@ -1,9 +1,11 @@
 // The owner's side of a broken replication link: lets a pool write to its own copy alone once the partner's copy can no
-// longer be served. A partner that answers is asked to outdate its copy. FenceRules has the rules for a silent one.
+// longer be served. A partner that answers is asked to outdate its copy. A silent one is fenced (FenceRules), or
+// outlasted on the witness (WitnessBallots).
 #pragma once
 
 #include <cstdint>
 #include <vector>
+#include "agent/core/lease/witness_ballots.h"
 #include "agent/core/messages/copy_messages.h"
 #include "agent/core/pair/pair_state.h"
 #include "agent/core/replication/down_proofs.h"
@@ -12,8 +14,9 @@ namespace hapair::agent {
 
 class WriteHolds {
  public:
-  WriteHolds(const PairState& view, Outbox& out, Publisher& publisher, const DownProofs& proofs)
-      : view_(view), out_(out), publisher_(publisher), proofs_(proofs) {}
+  WriteHolds(const PairState& view, Outbox& out, Publisher& publisher, const DownProofs& proofs,
+             WitnessBallots& witness)
+      : view_(view), out_(out), publisher_(publisher), proofs_(proofs), witness_(witness) {}
 
   // Called at every step.
   void run(Instant now);
@@ -47,6 +50,7 @@ class WriteHolds {
   Outbox& out_;
   Publisher& publisher_;
   const DownProofs& proofs_;
+  WitnessBallots& witness_;
   std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
 };
 

@@ -17,10 +17,13 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
   std::string why =
       fmt::format("writes to {} wait: its replication link is down, and the copy on {} could still be served",
                   view.config.pools[pool].name.view(), partner);
+  if (view.witness.proof_at(pool))
+    return {std::move(why), "wait a few seconds: the witness has chosen this copy, and the other one is expiring"};
   if (view.partner.responds())
     return {std::move(why), fmt::format("repair the link, or run hapair status on {}", partner)};
   const NodeReason obstacle = fence_obstacle(view, view.rules.decide(view.lifecycle.last_step(), pool));
   why += obstacle.empty() ? fmt::format("; {} is {}", partner, heartbeat::text_of(verdict)) : "; " + obstacle.why;
+  if (view.witness.available(pool)) why += "; the witness has not answered yet";
   if (verdict == heartbeat::Verdict::unreachable) {
     return {std::move(why),
             fmt::format("repair the link; or verify that {0} is powered off, then run here: hapair confirm-down {0}",
@@ -45,6 +48,8 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
   }
   std::string why =
       fmt::format("{} is not started here: {}", name, view.out.render(pool, msg::CopyIneligible{true, own}));
+  if (own == CopyState::current && !view.copy_leases.allows_start(pool))
+    why += view.copy_leases.clean(pool) ? ", and the witness does not answer" : ", which may have written alone";
   std::string to_do = view.partner.responds() ? "if the copies do not connect, repair the replication link or the disks"
                                               : fmt::format("bring {} back", partner);
   if (own != CopyState::absent)

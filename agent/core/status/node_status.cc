@@ -128,6 +128,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
   published.fence_timing = fence_timing(view.config.policy);
   published.fence_targets = view.config.policy.fence_targets;
   published.mailbox = view.basis.digest();
+  published.bound_by_witness = view.copy_leases.promised();
   // Publish only stored directives, as the partner assumes. If the disk is failing, publish the unstored ones too.
   const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
   published.standby = directives.standby;
@@ -165,6 +166,8 @@ PublishedView published_view(const EngineState& view, Instant now) {
     if (!view.partner.view() || view.partner.view()->replicates) {
       entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
                     view.outdater.answered(i)};
+      if (entry.copy.request == CopyRequest::none && view.copy_leases.awaits_acknowledgment(i))
+        entry.copy.request = CopyRequest::prepare;
     }
     entry.in_use = pool.used_by_others();
     if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(view, i, entry);
@@ -213,7 +216,8 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .copy = view.copies.own(index).state,
           .partner_copy = view.copies.partners(index).state,
           .copy_eligible = view.copies.eligible(index),
-          .writes_held = view.copies.held(index)};
+          .writes_held = view.copies.held(index),
+          .witnessed = view.witness.available(index)};
 }
 
 bool standby_stored(const EngineState& view) {

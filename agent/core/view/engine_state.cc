@@ -17,10 +17,12 @@ msg::Wording wording_for(const EnginePolicy& policy) {
   return {.pacemaker = policy.cluster_decides, .corosync = policy.lease_arbiter == LeaseArbiter::quorum};
 }
 
-std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& basis, const PartnerLeases& theirs) {
+std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& basis, const PartnerLeases& theirs,
+                                               WitnessBallots& witness) {
   switch (s.config.policy.lease_arbiter) {
     case LeaseArbiter::mailbox:
-      return std::make_unique<MailboxSource>(s.config, s.out, s.store, s.partner, s.pools, basis, theirs);
+      return std::make_unique<MailboxSource>(s.config, s.out, s.store, s.partner, s.pools, basis, theirs, s.copy_leases,
+                                             witness);
     case LeaseArbiter::quorum:
       return std::make_unique<QuorumSource>(s.config, s.out, s.lifecycle, s.store, s.partner, s.pools, basis, theirs);
     case LeaseArbiter::none:
@@ -42,7 +44,7 @@ std::unique_ptr<Placement> make_placement(PairState& s, const LeaseSource& sourc
 EngineState::EngineState(const EngineConfig& initial)
     : PairState(initial, wording_for(initial.policy)),
       basis(config, out, store, config.policy.lease_arbiter != LeaseArbiter::none),
-      source_(make_lease_source(*this, basis, partner_leases)),
+      source_(make_lease_source(*this, basis, partner_leases, witness)),
       placement_(make_placement(*this, *source_, power)) {}
 
 PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {

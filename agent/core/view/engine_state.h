@@ -49,7 +49,8 @@ class EngineState : public PairState {
   ResetLimit resets{config, store, partner, pools};
   FenceHistory history{config, out, inhibitions, partner};
   DownProofs down_proofs{config};
-  WriteHolds write_holds{*this, out, publisher, down_proofs};
+  WitnessBallots witness{*this, basis};
+  WriteHolds write_holds{*this, out, publisher, down_proofs, witness};
   CopyOutdater outdater{*this, out, fence};
 
  private:

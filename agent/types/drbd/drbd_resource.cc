@@ -14,11 +14,24 @@ namespace {
 
 // DRBD tries every 10 s, after LinkUpkeep's pause of up to 16 s.
 constexpr Duration kTimeToConnect = std::chrono::seconds(30);
+constexpr std::size_t kNumberBytes = 32;
 constexpr std::string_view kRefusedByDrbd =
     "DRBD has refused the connection, as it does if a disk is too small or holds other data; see journalctl --dmesg";
 
 std::string problem_in(const ProcessResult& result) {
   return result.succeeded() ? "" : objection_of(result, "the DRBD agent");
+}
+
+// The file has the record's two numbers, or is empty without a witness.
+std::optional<WitnessRecord> read_agreement(const std::string& file) {
+  const auto text = read_file(file, 2 * kNumberBytes);
+  if (!text) return std::nullopt;
+  if (text->empty()) return WitnessRecord{};
+  const std::size_t blank = text->find(' ');
+  const auto epoch = parse_number<std::uint64_t>(text->substr(0, blank));
+  const auto promised_on = parse_number<std::uint64_t>(text->substr(blank + 1));
+  if (blank == std::string::npos || !epoch || *epoch > kHighestKeptEpoch || !promised_on) return std::nullopt;
+  return WitnessRecord{Epoch(*epoch), *promised_on};
 }
 
 }  // namespace
@@ -37,7 +50,7 @@ DrbdResource::DrbdResource(ProcessRunner& runner, PoolIndex pool, DrbdConfig con
       pool_(pool),
       config_(std::move(config)),
       step_(std::move(step)),
-      agreed_earlier_(::access(agreement_file_.c_str(), F_OK) == 0) {}
+      agreed_earlier_(read_agreement(agreement_file_)) {}
 
 void DrbdResource::on_event(const DrbdEvent& event) {
   using Kind = DrbdEvent::Kind;
@@ -68,7 +81,9 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
                       state_.linked,
                       connections_,
                       held ? calls_.number() : 0,
-                      agreed_earlier_};
+                      agreed_earlier_.has_value(),
+                      agreed_earlier_.value_or(WitnessRecord{}),
+                      state_.primary};
   if (std::exchange(reported_, seen) != seen) step_(seen);
   // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
   if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");
@@ -82,16 +97,9 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
 // `hapair drbd first` may still be creating the file system, so the pool must not start yet. The mark outlasts the
 // change.
 bool DrbdResource::is_being_accepted() const {
-  constexpr std::size_t kMarkBytes = 32;
-  const auto process = read_file(std::string(kDrbdFolder) + "/" + config_.resource + ".accepting", kMarkBytes);
+  const auto process = read_file(std::string(kDrbdFolder) + "/" + config_.resource + ".accepting", kNumberBytes);
   return process && ::access(("/proc/" + std::string(trimmed(*process)) + "/stat").c_str(), F_OK) == 0 &&
          !trimmed(*process).empty();
-}
-
-std::uint64_t DrbdResource::size_bytes() const {
-  constexpr std::uint64_t kSectorBytes = 512;
-  const auto sectors = read_file("/sys/block/drbd" + std::to_string(config_.minor) + "/size", kSectorBytes);
-  return parse_number<std::uint64_t>(trimmed(sectors.value_or(""))).value_or(0) * kSectorBytes;
 }
 
 std::string DrbdResource::problem() const {
@@ -103,11 +111,13 @@ std::string DrbdResource::problem() const {
 }
 
 // If the file cannot be written, the next hapaird waits for the partner's confirmation.
-void DrbdResource::store_agreement(bool agreed) const {
+void DrbdResource::store_agreement(const StoreAgreement& agreement) const {
   ::unlink(agreement_file_.c_str());
-  if (!agreed) return;
+  if (!agreement.agreed) return;
   ::mkdir(kDrbdFolder, 0700);
-  (void)replace_file(agreement_file_, "", Durability::until_reboot);
+  const auto& [harmless, promised_on] = agreement.witness;
+  const std::string text = std::to_string(harmless.value()) + " " + std::to_string(promised_on);
+  (void)replace_file(agreement_file_, agreement.witness == WitnessRecord{} ? "" : text, Durability::until_reboot);
 }
 
 void DrbdResource::drop_link() {

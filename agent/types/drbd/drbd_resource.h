@@ -32,13 +32,11 @@ class DrbdResource {
 
   void outdate();
   void drop_link();
-  void store_agreement(bool agreed) const;
+  void store_agreement(const StoreAgreement& agreement) const;
   void answer(const AnswerHold& answer) { calls_.answer(answer.hold, answer.answer); }
 
   [[nodiscard]] const DrbdConfig& config() const { return config_; }
   [[nodiscard]] const DrbdState& state() const { return state_; }
-  // Of the device; 0 without a disk.
-  [[nodiscard]] std::uint64_t size_bytes() const;
   [[nodiscard]] bool split_brain() const { return split_brain_; }
   // Why the disk is not attached or the link is not up; may be empty.
   [[nodiscard]] std::string problem() const;
@@ -59,7 +57,7 @@ class DrbdResource {
   DrbdState state_;
   HandlerCalls calls_{kDrbdFolder, config_.resource};
   std::string agreement_file_ = std::string(kDrbdFolder) + "/agreed+" + config_.resource;
-  bool agreed_earlier_;
+  std::optional<WitnessRecord> agreed_earlier_;
   LinkUpkeep upkeep_;
   std::uint64_t connections_ = 0;
   std::optional<CopySeen> reported_;

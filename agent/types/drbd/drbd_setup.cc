@@ -76,7 +76,7 @@ void plan_drbd(const std::string& key_file, const agent::PoolList& pools, Steps&
     if (const std::string file = resource_file_of(*drbd); !drbd->disk.empty() && settings_in(file) != wanted)
       steps.push_back({.what = "write " + file, .file = file, .content = wanted, .urgent = true, .mode = mode});
     const std::string minor = std::to_string(drbd->minor);
-    commands += fmt::format("ExecStart=-{0} attach {1} {2}\nExecStop=-/sbin/drbdsetup down {1}\n", drbd->program,
+    commands += fmt::format("ExecStart=-{0} attach {1} {2}\nExecStop=-{0} down {1} {2}\n", drbd->program,
                             drbd->resource, minor);
     if (agent::parse_drbd_state(agent::read_proc_drbd(), drbd->minor).exists) continue;
     // A new disk cannot be attached until it has metadata.
@@ -176,7 +176,7 @@ class DrbdSetup final : public TypeSetup {
     const bool exists = !pool.drbd.contains('/');
     recipe.add("drbd", agent::kDrbdType,
                {{"resource", in_json(exists ? pool.drbd : pool.name)},
-                {"minor", drbd_minor_of(pool.device)},
+                {"minor", drbd_minor_of(pool.drbd_device)},
                 {"disk", exists ? "" : in_json(pool.drbd)},
                 {"addresses", exists ? "" : in_json(recipe.first_link)},
                 {"verify_partner", exists || !pool.verify_partner ? "" : "true"}});
@@ -188,14 +188,18 @@ class DrbdSetup final : public TypeSetup {
 // The configuration's own check covers the names of the disks.
 Checked plan_drbd_device(int minor, PlannedPool& pool) {
   if (pool.drbd.empty()) return {};
-  if (!pool.lvm.empty() || !pool.zfs.empty() || !pool.values("lun").empty())
-    return std::unexpected("drbd= does not work with lvm=, zfs= or lun=; its disk may be a logical volume");
-  if (!pool.drbd.contains('/')) {
-    if (!drbd_minor_of(pool.device).empty()) return {};
+  const bool has_volumes = !pool.lvm.empty() || !pool.zfs.empty();
+  const std::string volumes = (pool.zfs.empty() ? "/dev/" : "/dev/zvol/") + pool.storage().name + "/";
+  const auto is_replicated = [&](const std::string& disk) { return has_volumes && disk.starts_with(volumes); };
+  if (!std::ranges::all_of(pool.values("lun"), is_replicated))
+    return std::unexpected(
+        "with drbd=, each lun= must be a volume of the pool's lvm= or zfs=, or it would not be replicated");
+  const bool exists = !pool.drbd.contains('/');
+  if (exists && drbd_minor_of(pool.device).empty())
     return std::unexpected("for an existing DRBD resource, also give its device, such as device=/dev/drbd0");
-  }
-  if (!pool.device.empty()) return std::unexpected("drbd= names the disk already; remove device=");
-  pool.device = "/dev/drbd" + std::to_string(minor);
+  if (!exists && !pool.device.empty()) return std::unexpected("drbd= names the disk already; remove device=");
+  pool.drbd_device = exists ? pool.device : "/dev/drbd" + std::to_string(minor);
+  pool.device = has_volumes ? "" : pool.drbd_device;
   return {};
 }
 
@@ -218,18 +222,10 @@ std::vector<std::string> first_copy_commands(const std::vector<PlannedPool>& poo
   for (const PlannedPool& pool : pools) {
     if (!pool.drbd.contains('/')) continue;
     commands.push_back(fmt::format("hapair drbd create {}   # on both nodes", pool.name));
-    commands.push_back(
-        fmt::format("hapair drbd first {}{}   # on one node", pool.name, pool.is_block ? "" : " --mkfs"));
+    commands.push_back(fmt::format("hapair drbd first {}{}   # on one node", pool.name,
+                                   pool.is_block && !pool.device.empty() ? "" : " --mkfs"));
   }
   return commands;
-}
-
-std::string file_system_on(const std::string& device, const PoolConfig& pool) {
-  for (const ResourceConfig& resource : pool.resources) {
-    if (in_lower_case(resource.agent) == "filesystem" && resource.parameter("device") == device)
-      return resource.parameter("fstype");
-  }
-  return {};
 }
 
 const TypeSetup& drbd_setup() {

@@ -13,7 +13,5 @@ Checked plan_drbd_device(int minor, PlannedPool& pool);
 int drbd_minor_for(const agent::PoolList& pools, const std::string& name, int lowest);
 // The commands that give new pools their first copy.
 std::vector<std::string> first_copy_commands(const std::vector<PlannedPool>& pools);
-// The type of the file system that the pool mounts from `device`; empty if there is none.
-std::string file_system_on(const std::string& device, const PoolConfig& pool);
 
 }  // namespace hapair::cli

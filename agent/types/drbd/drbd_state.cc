@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <sstream>
+#include "agent/base/os/text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -55,6 +56,12 @@ DrbdState parse_drbd_state(std::string_view text, int minor) {
 
 std::string read_proc_drbd() { return read_file("/proc/drbd", kLargestProcBytes).value_or(""); }
 
+std::uint64_t drbd_size_bytes(int minor) {
+  constexpr std::uint64_t kSectorBytes = 512;
+  const auto sectors = read_file("/sys/block/drbd" + std::to_string(minor) + "/size", kSectorBytes);
+  return parse_number<std::uint64_t>(trimmed(sectors.value_or(""))).value_or(0) * kSectorBytes;
+}
+
 std::string version_problem(const DrbdState& state) {
   return state.other_version.empty() ? ""
                                      : "this kernel has DRBD " + state.other_version +
@@ -63,8 +70,10 @@ std::string version_problem(const DrbdState& state) {
 
 CopyState copy_state_of(const DrbdState& state) {
   if (state.disk == "UpToDate") {
-    const bool behind = state.peer_disk == "Outdated" || state.peer_disk == "Inconsistent" ||
-                        state.peer_disk == "Diskless" || state.peer_disk == "Failed";
+    // A connected partner is only consistent just before its resynchronization, of which it may not know yet.
+    const bool behind = (state.linked && state.peer_disk == "Consistent") || state.peer_disk == "Outdated" ||
+                        state.peer_disk == "Inconsistent" || state.peer_disk == "Diskless" ||
+                        state.peer_disk == "Failed";
     return behind ? CopyState::sole : CopyState::current;
   }
   if (state.disk == "Outdated" || state.disk == "Inconsistent") return CopyState::stale;

@@ -28,6 +28,8 @@ struct DrbdState {
 DrbdState parse_drbd_state(std::string_view text, int minor);
 // Empty if the module is not loaded.
 std::string read_proc_drbd();
+// Of the device; 0 without a disk.
+std::uint64_t drbd_size_bytes(int minor);
 
 // Empty for DRBD 8.4.
 std::string version_problem(const DrbdState& state);

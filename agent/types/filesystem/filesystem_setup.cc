@@ -50,6 +50,12 @@ class FilesystemSetup final : public TypeSetup {
     review.problem("directory", mount_point_problem(resource.parameter("directory"), review.own_files));
   }
 
+  void create_storage(const ResourceConfig& resource, NewStorage& storage) const override {
+    const std::string device = resource.parameter("device");
+    if ((resource.is("Filesystem") || resource.is("filesystem")) && std::ranges::count(storage.devices, device) > 0)
+      storage.commands.push_back({"mkfs." + resource.parameter("fstype"), device});
+  }
+
   void add_resources(Recipe& recipe) const override {
     const PlannedPool& pool = recipe.pool;
     if (pool.is_block || !pool.zfs.empty()) return;

@@ -2,25 +2,70 @@
 #include <fmt/core.h>
 #include <sys/utsname.h>
 #include <unistd.h>
+#include <algorithm>
+#include <sstream>
 #include "agent/base/os/run_to_end.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
 namespace {
 
+constexpr const char* kLocalSettings = "/etc/lvm/lvmlocal.conf";
+constexpr std::string_view kFilterMark = " # Written by hapair prepare: the disks below DRBD.";
+
+bool is_volume_group(const ResourceConfig& resource) { return resource.is("LVM-activate"); }
+
+// LVM would find the group twice, and could write to the disk behind DRBD's back. Empty without such a pool.
+std::string filter_of(const agent::PoolList& pools) {
+  std::string patterns;
+  for (const PoolConfig& pool : pools) {
+    const auto drbd = agent::drbd_of(pool);
+    if (!drbd || drbd->disk.empty() || std::ranges::none_of(pool.resources, is_volume_group)) continue;
+    std::string literal;
+    for (const char letter : drbd->disk)
+      literal += letter == '.' || letter == '+' ? fmt::format("[{}]", letter) : std::string(1, letter);
+    append_item(patterns, "\"r|^" + literal + "$|\"");
+  }
+  return patterns.empty() ? "" : fmt::format("devices {{ global_filter = [{}] }}{}\n", patterns, kFilterMark);
+}
+
+// A filter of the administrator's is never overridden. `hapair check` says what to add to it.
+bool has_foreign_filter() {
+  return !settings_in(kLocalSettings).contains(kFilterMark) &&
+         answer_of({"lvm", "lvmconfig", "devices/global_filter"}).has_value();
+}
+
+// Returns the file's content after the steps have run.
+std::string plan_filter(const std::string& filter, Steps& steps) {
+  std::string content = settings_in(kLocalSettings);
+  if (filter.empty() ? !content.contains(kFilterMark) : content.contains(filter) || has_foreign_filter())
+    return content;
+  std::istringstream lines(std::exchange(content, {}));
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.ends_with(kFilterMark)) content += line + "\n";
+  }
+  content += filter;
+  steps.push_back({.what = fmt::format("update the disks below DRBD that LVM ignores ({})", kLocalSettings),
+                   .file = kLocalSettings,
+                   .content = content,
+                   .urgent = true});
+  return content;
+}
+
 // Returns the LVM system ID that this node will have after the steps have run.
-std::string plan_system_id(Steps& steps) {
+std::string plan_system_id(const std::string& settings, Steps& steps) {
   const std::string source = answer_of({"lvm", "lvmconfig", "global/system_id_source"}).value_or("");
   if (!source.empty() && !source.ends_with("\"none\"")) {
     const std::string shown = answer_of({"lvm", "systemid"}).value_or("");
     return shown.substr(shown.find(':') + 1);
   }
-  const std::string file = "/etc/lvm/lvmlocal.conf";
-  steps.push_back({.what = "make the host name this node's LVM system ID (" + file + ")",
-                   .file = file,
-                   .content = fmt::format("{}\n{}global {{\n\tsystem_id_source = \"uname\"\n}}\n", settings_in(file),
-                                          kWrittenByPrepare),
-                   .urgent = true});
+  const std::string file = kLocalSettings;
+  steps.push_back(
+      {.what = "make the host name this node's LVM system ID (" + file + ")",
+       .file = file,
+       .content = fmt::format("{}\n{}global {{\n\tsystem_id_source = \"uname\"\n}}\n", settings, kWrittenByPrepare),
+       .urgent = true});
   utsname names{};
   ::uname(&names);
   return names.nodename;
@@ -55,13 +100,46 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
 
 class LvmSetup final : public TypeSetup {
  public:
+  // LVM itself says whether the administrator's filter hides the disk.
+  void check(const ResourceConfig& resource, Review& review) const override {
+    const auto drbd = agent::drbd_of(*review.pool);
+    if (!review.on_node || !drbd || drbd->disk.empty() || !is_volume_group(resource) || ::geteuid() != 0) return;
+    if (!has_foreign_filter() || ::access(drbd->disk.c_str(), F_OK) != 0) return;
+    const std::string said =
+        agent::run_tool({"lvm", "pvs", "--readonly", "--", drbd->disk}, std::chrono::seconds(30)).err;
+    if (said.contains("filter")) return;
+    review.problem(
+        "", fmt::format("LVM could write to {0} behind DRBD's back; put \"r|^{0}$|\" first in its global_filter, and "
+                        "let no pattern accept that disk under another name",
+                        drbd->disk));
+  }
+
   void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
     const auto groups = values_in(pools, "vgname", [](const ResourceConfig& each) {
       return each.is("LVM-activate") && each.parameter("vg_access_mode") == "system_id";
     });
     if (groups.empty() || agent::program_named("lvm").empty()) return;
-    const std::string own_id = plan_system_id(steps);
+    const std::string filter = filter_of(pools);
+    const std::string own_id =
+        plan_system_id(filter.empty() ? settings_in(kLocalSettings) : plan_filter(filter, steps), steps);
     for (const std::string& group : groups) plan_volume_group(group, own_id, steps);
+  }
+
+  void clean_up(const agent::PoolList& pools, Steps& steps) const override {
+    if (filter_of(pools).empty()) plan_filter("", steps);
+  }
+
+  void create_storage(const ResourceConfig& resource, NewStorage& storage) const override {
+    if (!is_volume_group(resource)) return;
+    const std::string group = resource.parameter("vgname");
+    storage.commands.push_back({"lvm", "vgcreate", "--setautoactivation", "n", "--", group, storage.disk});
+    storage.closing = {"lvm", "vgchange", "--activate", "n", "--", group};
+    const std::vector<std::string> names = storage.add_volumes_in("/dev/" + group + "/");
+    for (const std::string& name : names) {
+      const std::uint64_t mib = (storage.bytes >> 20U) * NewStorage::kUsedPercent / 100 / names.size();
+      storage.commands.push_back(
+          {"lvm", "lvcreate", "--yes", "--size", fmt::format("{}m", mib), "--name", name, "--", group});
+    }
   }
 
   void add_resources(Recipe& recipe) const override {

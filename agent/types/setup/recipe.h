@@ -28,7 +28,8 @@ struct PlannedPool {
   bool is_block = false;       // the service exports a whole device
   std::string lvm;             // "GROUP/VOLUME", in place of a device
   std::string zfs;             // "POOL/DATASET" or "POOL", in place of a device
-  std::string drbd;            // the local disks, or the name of an existing resource; `device` is then the DRBD device
+  std::string drbd;            // the local disks, or the name of an existing resource
+  std::string drbd_device;     // with `drbd`; also in `device`, unless LVM or ZFS is on top
   bool verify_partner = true;  // on the link of a new DRBD resource
   bool reserved = false;
   std::map<std::string, std::vector<std::string>> options;  // the values of the service's own keys

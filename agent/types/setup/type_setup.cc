@@ -54,6 +54,14 @@ Steps pending_cleanup(const agent::PoolList& pools) {
   return steps;
 }
 
+NewStorage new_storage(const PoolConfig& pool, const std::string& disk, std::uint64_t bytes) {
+  NewStorage storage{&pool, disk, bytes};
+  for (const ResourceConfig& resource : pool.resources) {
+    for (const TypeSetup* setup : type_setups()) setup->create_storage(resource, storage);
+  }
+  return storage;
+}
+
 std::string pool_text(Recipe recipe) {
   for (const TypeSetup* setup : type_setups()) setup->add_resources(recipe);
   if (const TypeSetup* setup = setup_of(recipe.pool.service)) setup->add_service(recipe);

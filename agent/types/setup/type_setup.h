@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 #include "agent/types/pool_config.h"
+#include "agent/types/setup/new_storage.h"
 #include "agent/types/setup/plan_text.h"
 #include "agent/types/setup/preparation.h"
 #include "agent/types/setup/recipe.h"
@@ -34,12 +35,13 @@ struct ClientHelp {
 // What each folder in folders.inc returns from its function FOLDER_setup().
 class TypeSetup {
  public:
-  // These four are called for every resource and pool, also those of other types.
+  // These five are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
   // Adds the steps that this node still needs.
   virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {}
   // Adds the steps that undo what was prepared for pools that no longer exist.
   virtual void clean_up(const agent::PoolList&, Steps&) const {}
+  virtual void create_storage(const ResourceConfig&, NewStorage&) const {}
   virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
   // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.
@@ -69,6 +71,7 @@ CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& po
 Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& pools);
 // Carry these out only once hapaird runs with `pools`.
 Steps pending_cleanup(const agent::PoolList& pools);
+NewStorage new_storage(const PoolConfig& pool, const std::string& disk, std::uint64_t bytes);
 // The pool's entry in hapair.json.
 std::string pool_text(Recipe recipe);
 void keep_identity(const PoolConfig& old, PlannedPool& pool);

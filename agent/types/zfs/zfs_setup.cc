@@ -1,6 +1,7 @@
 // The preparation and the recipe for ZFS.
 #include <fmt/core.h>
 #include <unistd.h>
+#include <algorithm>
 #include "agent/base/os/folders.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
@@ -55,6 +56,32 @@ void plan_zfs_partitions(Steps& steps) {
   }
 }
 
+// A volume reserves more than its size, and ZFS keeps at least 128 MiB for itself.
+void create_volumes(const std::string& pool, NewStorage& storage) {
+  constexpr std::uint64_t kKeptMiB = 192;
+  const std::uint64_t usable_mib = std::max(storage.bytes >> 20U, kKeptMiB) - kKeptMiB;
+  const std::vector<std::string> names = storage.add_volumes_in("/dev/zvol/" + pool + "/");
+  for (const std::string& name : names) {
+    storage.commands.push_back({"zfs", "create", "-p", "-o", "sync=always", "-V",
+                                fmt::format("{}M", usable_mib * NewStorage::kUsedPercent / 100 / names.size()),
+                                fmt::format("{}/{}", pool, name)});
+  }
+}
+
+// The configuration names only the served folder, so that decides the dataset's name.
+void create_datasets(const std::string& pool, NewStorage& storage) {
+  for (const ResourceConfig& server : storage.pool->resources) {
+    const std::string folder = server.parameter("directory");
+    if (folder.empty() || agent::type_of(server).traits.service.empty()) continue;
+    const bool inside = agent::contains_location("/" + pool, folder);
+    const std::string dataset = inside ? folder.substr(1) : pool + "/data";
+    if (dataset != pool) storage.commands.push_back({"zfs", "create", "-p", dataset});
+    if (!inside) storage.commands.push_back({"zfs", "set", "mountpoint=" + folder, dataset});
+    if (!agent::type_of(server).synchronous_folder(server).empty())
+      storage.commands.push_back({"zfs", "set", "sync=always", dataset});
+  }
+}
+
 class ZfsSetup final : public TypeSetup {
  public:
   void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
@@ -70,8 +97,23 @@ class ZfsSetup final : public TypeSetup {
     plan_zfs_partitions(steps);
   }
 
+  void create_storage(const ResourceConfig& resource, NewStorage& storage) const override {
+    if (!resource.is("ZFS")) return;
+    const std::string pool = resource.parameter("pool");
+    storage.commands.push_back({"zpool", "create", "-o", "cachefile=none", "-o", "ashift=12", "-O", "acltype=posix",
+                                "-O", "xattr=sa", pool, storage.disk});
+    storage.closing = {"zpool", "export", pool};
+    create_volumes(pool, storage);
+    create_datasets(pool, storage);
+  }
+
+  // On DRBD, the local disk has the pool's labels too, so the import must not search.
   void add_resources(Recipe& recipe) const override {
-    if (!recipe.pool.zfs.empty()) recipe.add("zfs", "ocf:hapair:ZFS", {{"pool", in_json(recipe.pool.storage().name)}});
+    const PlannedPool& pool = recipe.pool;
+    if (pool.zfs.empty()) return;
+    recipe.add("zfs", "ocf:hapair:ZFS",
+               {{"pool", in_json(pool.storage().name)},
+                {"importargs", pool.drbd.empty() ? "" : in_json("-d " + pool.drbd_device)}});
   }
 };
 

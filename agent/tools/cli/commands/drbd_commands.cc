@@ -30,7 +30,7 @@ struct CopyFacts {
   agent::DrbdConfig drbd;
   agent::DrbdState state;
   std::string partner;
-  std::string file_system;
+  std::vector<std::string> creation;  // for the agent: the commands that create the volumes and the file system
   bool eligible = false;
   bool partner_current = false;
   bool partner_smaller = false;
@@ -40,7 +40,7 @@ struct CopyChange {
   const char* action;  // of the resource agent
   std::string loss;
   std::string done;
-  std::string argument{};
+  std::vector<std::string> arguments{};
 };
 using PlannedChange = std::expected<CopyChange, std::string>;
 
@@ -56,6 +56,16 @@ std::string disk_conflict(const agent::AgentConfig& config, const agent::PoolCon
   return {};
 }
 
+std::vector<std::string> creation_words(const NewStorage& storage) {
+  std::vector<std::string> words = storage.closing;
+  if (!words.empty()) words.emplace_back("--at-exit");
+  for (const NewStorage::Command& command : storage.commands) {
+    words.insert(words.end(), command.begin(), command.end());
+    words.emplace_back("--now");
+  }
+  return words;
+}
+
 std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::string& name, bool erases) {
   const auto config = agent::load_agent_config(common.config);
   if (!config) return std::unexpected(Failure{Exit::configuration, config.error().lines().front()});
@@ -65,7 +75,7 @@ std::expected<CopyFacts, Failure> copy_facts(const Common& common, const std::st
   if (const std::string conflict = erases ? disk_conflict(*config, *pool) : ""; !conflict.empty())
     return std::unexpected(Failure{Exit::configuration, conflict});
   CopyFacts facts{*drbd, agent::parse_drbd_state(agent::read_proc_drbd(), drbd->minor), config->pair.partner.text(),
-                  file_system_on(drbd->device(), *pool)};
+                  creation_words(new_storage(*pool, drbd->device(), agent::drbd_size_bytes(drbd->minor)))};
   if (!facts.state.other_version.empty())
     return std::unexpected(Failure{Exit::failed, agent::version_problem(facts.state)});
   if (!facts.state.exists)
@@ -96,7 +106,8 @@ PlannedChange plan_create(const CopyFacts& facts, const DrbdOptions& /*options*/
                       ? "Its data will be overwritten by the copy on " + facts.partner
                       : "Its data will be overwritten, unless you then choose it with hapair drbd first. A disk that "
                         "has metadata already may hold the newest data, so it is only attached"),
-      "The metadata is written. The copy is filled once a current one is connected.", replaces ? "replace" : ""};
+      "The metadata is written. The copy is filled once a current one is connected.",
+      {replaces ? "replace" : ""}};
 }
 
 PlannedChange plan_first(const CopyFacts& facts, const DrbdOptions& options) {
@@ -108,14 +119,14 @@ PlannedChange plan_first(const CopyFacts& facts, const DrbdOptions& options) {
                     "give it a larger disk",
                     facts.partner));
   }
-  if (options.mkfs && facts.file_system.empty())
-    return std::unexpected("the pool has no file system; leave out --mkfs");
+  if (options.mkfs && facts.creation.empty())
+    return std::unexpected("the pool has no volume or file system; leave out --mkfs");
   return CopyChange{"accept",
                     fmt::format("this makes this node's disk the pool's data, and erases the pool's disk on {}, which "
                                 "must be at least as large",
                                 facts.partner),
                     "This node's copy is current. Run hapair health to see whether it is being copied to the partner.",
-                    options.mkfs ? facts.file_system : ""};
+                    options.mkfs ? facts.creation : std::vector<std::string>()};
 }
 
 PlannedChange plan_accept(const CopyFacts& facts, const DrbdOptions& /*options*/) {
@@ -150,7 +161,7 @@ Exit change_copy(const Common& common, const DrbdOptions& options, Planner plann
   if (!change) return complain(common, {Exit::failed, change.error()});
   if (!options.certain) return complain(common, {Exit::usage, change->loss + ". To go on, repeat with --yes"});
   agent::ProcessSpec call = agent::drbd_call(facts->drbd, change->action);
-  call.argv.push_back(change->argument);
+  call.argv.insert(call.argv.end(), change->arguments.begin(), change->arguments.end());
   call.timeout = std::chrono::hours(1);
   const agent::ProcessResult result = agent::run_to_end(call);
   if (!result.succeeded())
@@ -183,7 +194,7 @@ void add_drbd(CommandLine& line) {
   add("create", "write DRBD metadata to this node's disk", "hapair drbd create files --yes", plan_create);
   add("first", "choose this node's disk as the first copy of a new pool", "hapair drbd first files --mkfs --yes",
       plan_first)
-      .add_flag("--mkfs", options->mkfs, "also create the pool's file system, if the disk is blank");
+      .add_flag("--mkfs", options->mkfs, "also create the pool's volumes and file system, if the disk is blank");
   add("accept", "serve this node's copy although it may be stale", "hapair drbd accept files --yes", plan_accept);
   add("discard", "end a split brain by giving up this node's changes", "hapair drbd discard files --yes", plan_discard);
 }

@@ -75,8 +75,16 @@ void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Ch
   } else if (leases_possible) {
     choices.emplace_back("There are no leases, because a node has no hardware watchdog.");
   }
+  const bool mixed = !reserved && std::ranges::any_of(plan.pools, &PlannedPool::reserved);
+  if (mixed && plan.watchdog.empty() && proof && agent::ends_node(*proof)) {
+    plan.fences_by_disks = true;
+    choices.emplace_back("If the power switch does not answer, the reserved pools fail over by their disks.");
+  }
   if (!plan.watchdog.empty())
     choices.push_back(fmt::format("Pools run under leases on the mailbox disk. Both nodes need {}.", plan.watchdog));
+  if (!plan.watchdog.empty() &&
+      std::ranges::any_of(plan.pools, [](const PlannedPool& pool) { return !pool.drbd.empty(); }))
+    choices.emplace_back("The mailbox disk is the witness of the pools on DRBD.");
 }
 
 void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& probes, PairPlan& plan,

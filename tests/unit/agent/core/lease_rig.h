@@ -58,7 +58,7 @@ class LeaseRig : public PartnerRig {
     if constexpr (kQuorum) {
       return {config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_};
     } else {
-      return {config_, out_, store_, partner_, pools_, basis_, partner_leases_};
+      return {config_, out_, store_, partner_, pools_, basis_, partner_leases_, state_.copy_leases, witness_};
     }
   }
 
@@ -70,6 +70,7 @@ class LeaseRig : public PartnerRig {
   Pools& pools_ = state_.pools;
   LeaseBasis basis_{config_, out_, store_, true};
   PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
+  WitnessBallots witness_{state_, basis_};
   Source source_ = make_source();
   LeaseManager leases_{state_, out_, store_, basis_, partner_leases_, source_};
 };

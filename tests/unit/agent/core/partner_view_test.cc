@@ -36,6 +36,16 @@ TEST(PartnerView, has_a_copy_in_the_upper_bits_of_owner_and_request) {
   EXPECT_FALSE(read_block(block, kPools));
 }
 
+TEST(PartnerView, KeepsTheWitnessPromiseApartFromTheFaults) {
+  PublishedView view = sample();
+  view.bound_by_witness = true;
+  view.faults = {.node = NodeFaults::kWatchdog, .unready = 1};
+  const ccm::AgentBlockLayout block = write_block(view, 5, 11, 13, 17, 19);
+  EXPECT_EQ(node_word(block, NodeField::faults), 0x18080U);
+  EXPECT_TRUE(read_block(block, kPools).value().bound_by_witness);
+  EXPECT_EQ(read_block(block, kPools).value().faults, NodeFaults::kWatchdog);
+}
+
 TEST(PartnerView, is_read_as_it_was_written) {
   const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), kPools);
   ASSERT_TRUE(view);

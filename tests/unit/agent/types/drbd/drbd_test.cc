@@ -45,6 +45,12 @@ TEST(Drbd, EachDeviceHasItsOwnState) {
   EXPECT_FALSE(device(10).exists);
 }
 
+TEST(Drbd, APartnerThatIsAboutToBeResynchronizedIsNotCurrent) {
+  const DrbdState state =
+      parse_drbd_state(" 0: cs:WFBitMapS ro:Primary/Secondary ds:UpToDate/Consistent C r-----\n", 0);
+  EXPECT_EQ(copy_state_of(state), CopyState::sole);
+}
+
 TEST(Drbd, EventsNameTheirResource) {
   const DrbdEvent call = parse_drbd_event("call helper name:r0 conn-name:peer helper:fence-peer");
   EXPECT_EQ(call.kind, DrbdEvent::Kind::handler_called);

@@ -1,0 +1,82 @@
+#include "agent/core/partner/copy_leases.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hapair::agent {
+namespace {
+
+// The rest of the lease is left for the partner to release this node.
+constexpr Duration kPromiseTime = kCopyLease / 2;
+
+}  // namespace
+
+CopyLeases::CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner)
+    : config_(config), lifecycle_(lifecycle), partner_(partner), entries_(config.pools.size()) {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) entries_[i].bound = applies(i);
+}
+
+void CopyLeases::on_seen(const CopySeen& seen) {
+  Entry& entry = entries_[seen.pool];
+  entry.linked = seen.linked;
+  if (applies(seen.pool)) entry.harmless = std::max(entry.harmless, seen.witness_earlier.harmless);
+}
+
+// A vote is never harmless by itself, because a later ballot may complete it.
+void CopyLeases::on_learned(PoolIndex pool, Instant began, const BallotOutcome& outcome) {
+  if (!applies(pool)) return;
+  Entry& entry = entries_[pool];
+  const ccm::OwnershipValue& decided = outcome.decided.value;
+  if (!entry.bound || decided.owner == config_.own_side()) entry.harmless = std::max(entry.harmless, decided.epoch);
+  entry.partner_epoch = outcome.vote && outcome.vote->owner != config_.own_side() ? outcome.vote->epoch : decided.epoch;
+  entry.read_at = began;
+}
+
+void CopyLeases::on_checked(PoolIndex pool, const CompleteRead& read) {
+  entries_[pool].read_at = renews_lease(read.shows) ? std::optional(read.began) : std::nullopt;
+}
+
+void CopyLeases::update(std::uint64_t next_serial) {
+  const auto connected = [this](PoolIndex pool) {
+    const PartnerPool* theirs = applies(pool) ? partner_.pool(pool) : nullptr;
+    return theirs != nullptr && theirs->copy.linked && theirs->copy.state == CopyState::current;
+  };
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (connected(i)) entries_[i].harmless = std::max(entries_[i].harmless, partner_.pool(i)->epoch);
+  }
+  const bool promises = can_promise();
+  if (std::exchange(promised_, promises) && !promises) withdrawn_serial_ = next_serial;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (promised_) {
+      entries_[i].bound = applies(i);
+    } else if (connected(i) && partner_.has_seen(withdrawn_serial_)) {
+      entries_[i].bound = false;
+    }
+  }
+}
+
+bool CopyLeases::clean_for(PoolIndex pool, Duration time) const {
+  const std::optional<Instant>& read_at = entries_[pool].read_at;
+  return read_at && lifecycle_.last_step() < *read_at + time && clean(pool);
+}
+
+// Without a link, a pool could not be released anyway, so it does not cost the other pools their witness.
+bool CopyLeases::can_promise() const {
+  bool any = false;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (!applies(i)) continue;
+    if (!clean_for(i, kPromiseTime) && (!entries_[i].bound || entries_[i].linked)) return false;
+    any = true;
+  }
+  return any;
+}
+
+void CopyLeases::add_wakeups(Wakeup& wakeup) const {
+  for (const Entry& entry : entries_) {
+    if (!entry.bound || !entry.read_at) continue;
+    wakeup.if_ahead(*entry.read_at + kPromiseTime);
+    wakeup.if_ahead(*entry.read_at + kCopyLease);
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,84 @@
+// With mailbox disks as a witness, the partner may write alone without a word from this node. This class decides
+// whether this node's copy may still be started. lease/witness_ballots.h is the partner's side, and
+// tests/model/witness.pml checks the argument.
+//
+// Terms
+//   promise   This node publishes that it is bound for all replicated pools.
+//   bound     It starts the pool only within kCopyLease of a clean read. It is bound from its start, and until the
+//             partner, with both copies connected and current, has acknowledged a status without the promise.
+//   clean     The witness shows no decision or vote for the partner above the harmless epoch.
+//   harmless  An epoch is harmless if the partner published it while both copies were connected and current, if it was
+//             decided for this node, or if it was found decided while this node was not bound.
+//
+// Invariant: a copy that lacks a write which the witness has allowed is not started.
+//
+// Proof
+//   1. The partner counts a ballot only if it began under the promise and without a link, and only until the next
+//      connection. So this node was bound when it began, and stays bound.
+//   2. The ballot's epoch is above all that the partner had published or the witness had decided, so it is not
+//      harmless. This node begins no ballot after a read that is not clean, so it cannot decide a higher one.
+//   3. Every read that begins after the decision shows it (ownership_reader.h).
+//   4. The partner waits for kCopyLease after the decision. By then, every earlier read has expired.
+//
+// Not covered: a node whose clock stands still, as in a paused virtual machine, and the cases in ownership_ballot.h.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <vector>
+#include "agent/core/model/engine_events.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/node/lifecycle.h"
+#include "agent/core/partner/partner_tracker.h"
+
+namespace hapair::agent {
+
+// Part of the protocol: both nodes must use the same value.
+inline constexpr Duration kCopyLease = std::chrono::seconds(10);
+
+class CopyLeases {
+ public:
+  CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner);
+
+  void on_seen(const CopySeen& seen);
+  // A ballot that began at `began` has shown what is decided.
+  void on_learned(PoolIndex pool, Instant began, const BallotOutcome& outcome);
+  // A read of the owner, which is compared with its own decision.
+  void on_checked(PoolIndex pool, const CompleteRead& read);
+  // Called at every step.
+  void update(std::uint64_t next_serial);
+  void add_wakeups(Wakeup& wakeup) const;
+
+  [[nodiscard]] bool applies(PoolIndex pool) const { return config_.has_witness() && config_.pools[pool].replicated; }
+  [[nodiscard]] bool promised() const { return promised_; }
+  [[nodiscard]] bool allows_start(PoolIndex pool) const { return !entries_[pool].bound || clean_for(pool, kCopyLease); }
+  // By the newest read, however old that is.
+  [[nodiscard]] bool clean(PoolIndex pool) const { return entries_[pool].partner_epoch <= entries_[pool].harmless; }
+  [[nodiscard]] Epoch harmless(PoolIndex pool) const { return entries_[pool].harmless; }
+  // The partner has yet to acknowledge that the promise is withdrawn.
+  [[nodiscard]] bool awaits_acknowledgment(PoolIndex pool) const {
+    return !promised_ && entries_[pool].bound && !partner_.has_seen(withdrawn_serial_);
+  }
+
+ private:
+  struct Entry {
+    bool bound = false;
+    bool linked = false;
+    Epoch harmless;
+    Epoch partner_epoch;             // the highest that the newest read shows for the partner; may be 0
+    std::optional<Instant> read_at;  // when that read began
+  };
+
+  [[nodiscard]] bool clean_for(PoolIndex pool, Duration time) const;
+  [[nodiscard]] bool can_promise() const;
+
+  const EngineConfig& config_;
+  const Lifecycle& lifecycle_;
+  const PartnerTracker& partner_;
+  std::vector<Entry> entries_;
+  bool promised_ = false;
+  std::uint64_t withdrawn_serial_ = 1;  // the first status without the promise
+};
+
+}  // namespace hapair::agent

@@ -1,0 +1,69 @@
+"""One pair with a pool on a reserved disk, a pool on LVM on DRBD, and a pool on ZFS on DRBD."""
+
+from drbd_cases import DrbdCases, ReplicatingServer
+from failure_lab import FailureLab
+from install import expect
+from stack_lab import DISK_BYTES, LONG_S, wait
+from stack_pair import Pool
+
+REPLICATED = (Pool("office", "beta", "smb", "drbd", "10.9.1.108", layer="lvm"),
+              Pool("tank", "alpha", "nfs", "drbd", "10.9.1.105", layer="zfs"))
+
+
+class LayersLab(FailureLab):
+    server_class = ReplicatingServer
+    own_disks = tuple(pool.name for pool in REPLICATED)
+
+    def __init__(self, folder):
+        super().__init__(folder, reservable=True)
+        self.shared_disk = ""
+        for server in self.servers:
+            server.new_disks({"office": DISK_BYTES, "tank": 96 << 20})
+
+    def set_up(self, preset):
+        self.shared_disk = self.start(preset, ["homes"], True)["homes"]
+
+
+class LayersCases(DrbdCases):
+    lab_class = LayersLab
+    faults = ("move", "power-off", "mains")
+    procedures = ("held-shutdown",)
+
+    def __init__(self, lab):
+        self.shared = Pool("homes", "alpha", "nfs", "disk", "10.9.1.102", disk=lab.shared_disk)
+        super().__init__(lab, (self.shared, *REPLICATED))
+
+    def set_up(self):
+        super().set_up()
+        for server in self.lab.servers:
+            said = server.must("pvs --foreign --noheadings -o pv_name", LONG_S)
+            expect(said.split() == ["/dev/drbd101"] * (server is self.lab.beta),
+                   f"LVM on {server.node} does not see the disk below DRBD")
+
+    def move(self, victim):
+        survivor, pool = self.partner_of(victim), self.pool_of(victim)
+        victim.must(f"hapair pool move {pool.name} {survivor.node} --wait", LONG_S)
+        self.pair.wait_served(survivor, [pool])
+        self.pair.wait_writes()
+        victim.must(f"hapair pool clear {pool.name}", LONG_S)
+
+    def mains(self, victim):
+        """The disks permit the reserved pool, and nothing else."""
+        survivor, pool = self.partner_of(victim), self.pool_of(victim)
+        self.lab.power[victim].pull_cord()
+        self.pair.wait_served(survivor, [self.shared])
+        wait("health asks for a confirmation", lambda: "confirm-down" in survivor.run("hapair health", LONG_S)[1])
+        expect(pool.name not in survivor.serves(), f"{pool.name} waits for a proof of its own")
+        wait("the confirmation is accepted", lambda: survivor.run(f"hapair confirm-down {victim.node}", LONG_S)[0] == 0)
+        self.wait_alone(survivor)
+        self.lab.power[victim].plug_in()
+        victim.wait_multi_user()
+
+    def held_shutdown(self):
+        alpha, beta = self.lab.servers
+        self.lab.power[alpha].pull_cord()
+        beta.must("(dd if=/dev/zero of=/srv/office/held bs=4k count=1 conv=fsync >/dev/null 2>&1 &)")
+        wait("DRBD holds the writes", lambda: beta.replication(self.pool_of(beta)).get("writes_held"))
+        boots = self.lab.power[beta].boots
+        beta.send("systemctl reboot")
+        wait("the shutdown ends", lambda: self.lab.power[beta].boots > boots, 2 * LONG_S)

@@ -1,0 +1,28 @@
+"""Runs the cases of one kind of pair with pools on DRBD."""
+
+from drbd_cases import DrbdCases
+from drbd_layers import LayersCases
+from drbd_witness import WitnessCases
+from early_boot import show
+from failure_lab import PoweredServer
+from machine import MachineError
+
+SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "layers": LayersCases}
+CASES = tuple(dict.fromkeys(case for setup in SETUPS.values() for case in (*setup.faults, *setup.procedures)))
+
+
+def scenario(lab, built, given):
+    built(given.preset, "ccmd", "hapaird", "hapair", "hapair-reserve")
+    setup = SETUPS[given.setup]
+    drbd_lab = setup.lab_class(lab.folder)
+    lab.machines = drbd_lab.machines
+    try:
+        drbd_lab.set_up(given.preset)
+        setup(drbd_lab).run(given.case or (*setup.faults, *setup.procedures), given.node or ("alpha", "beta"))
+    except MachineError:
+        for server in filter(PoweredServer.pid, drbd_lab.servers):
+            show(server.run("hapair status; hapair events --last 30; cat /proc/drbd; dmesg | tail -n 30")[1])
+        raise
+    finally:
+        drbd_lab.down()
+    return 0

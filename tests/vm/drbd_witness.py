@@ -1,0 +1,112 @@
+"""Pools on DRBD with a witness disk and watchdogs. No case needs an operator."""
+
+from drbd_cases import DISK_BYTES, DrbdCases, DrbdLab
+from early_boot import show
+from install import expect
+from stack_lab import LONG_S, wait
+from stack_outage import longest_pauses, spread, write_times
+
+
+class WitnessLab(DrbdLab):
+    def set_up(self, preset):
+        for server in self.servers:
+            server.has_watchdog = True
+        self.start(preset, [*DISK_BYTES, "mailbox"], False)
+
+
+class WitnessCases(DrbdCases):
+    lab_class = WitnessLab
+    faults = ("mains", "witness-lost", "split", "hang", "join")
+    procedures = ()
+    init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
+
+    def __init__(self, lab):
+        super().__init__(lab)
+        self.pauses = {}
+
+    def set_up(self):
+        super().set_up()
+        expect("standby-copy-lost" not in [each["kind"] for each in self.told["uncovered"]],
+               "init covers a loss of mains power")
+
+    def wait_witnessed(self, wanted):
+        for server in self.lab.servers:
+            wait(f"{server.node} reports witnessed: {wanted}",
+                 lambda: all(server.replication(pool).get("witnessed") == wanted for pool in self.pools))
+
+    def wait_redundant(self):
+        super().wait_redundant()
+        self.wait_witnessed(True)
+
+    def measure(self, name, victim, fault):
+        since = write_times(self.pair)
+        fault()
+        self.wait_alone(self.partner_of(victim))
+        for writer, pause in longest_pauses(self.pair, since).items():
+            role = "owner" if self.pair.writers[writer][0].home == victim.node else "standby"
+            self.pauses.setdefault(f"{name} of the {role}", []).append(pause)
+            show(f"{name} of the {role}: {writer} paused for {pause:.2f} s")
+
+    def mains(self, victim):
+        self.measure("mains loss", victim, self.lab.power[victim].pull_cord)
+        self.lab.power[victim].plug_in()
+        victim.wait_multi_user()
+
+    def hang(self, victim):
+        self.measure("hang", victim, lambda: self.freeze_machine(victim))
+        wait(f"{victim.node} is switched off and on", lambda: self.lab.power[victim].commands == ["off", "on"])
+        victim.wait_multi_user()
+
+    @staticmethod
+    def freeze_machine(victim):
+        victim.set_plugged(False)
+        victim.fault("freeze")
+
+    def witness_lost(self, victim):
+        """The witness stops answering, without an error. A pool still moves."""
+        def throttle(bps):
+            limits = dict.fromkeys(("bps_rd", "bps_wr", "iops", "iops_rd", "iops_wr"), 0)
+            for server in self.lab.servers:
+                server.qmp("block_set_io_throttle", device="mailbox", bps=bps, **limits)
+        boots = [power.boots for power in self.lab.power.values()]
+        throttle(1)
+        self.wait_witnessed(False)
+        self.pair.wait_writes()
+        self.move(victim)
+        self.pair.wait_home()
+        throttle(0)
+        self.expect_no_fence()
+        expect(boots == [power.boots for power in self.lab.power.values()], "no watchdog has fired")
+
+    def split(self, victim):
+        """Only the witness is left between the nodes."""
+        route = f"blackhole 10.9.1.{self.partner_of(victim).number}"
+        victim.must(f"ip route add {route}")
+        self.set_replication(False)
+        for server in self.lab.servers:
+            self.wait_copy(server, self.pool_of(server), "sole")
+        self.pair.wait_writes()
+        self.set_replication(True)
+        victim.must(f"ip route del {route}")
+        self.expect_no_fence()
+
+    def join(self, victim):
+        """It loses its power, and returns without hapair's files and with blank disks."""
+        survivor, address = self.partner_of(victim), f"10.9.0.{victim.number}"
+        victim.must("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/* /var/lib/hapair/* "
+                    "/etc/drbd.d/*.res /etc/systemd/system/hapair-drbd.service; sync", LONG_S)
+        self.lab.power[victim].pull_cord()
+        self.wait_alone(survivor)
+        victim.new_disks()
+        self.lab.power[victim].plug_in()
+        victim.wait_multi_user()
+        victim.must(f"systemd-run /root/partner_shell {address}")
+        wait("the new server answers", lambda: survivor.run(f"/root/partner_shell {address} true")[0] == 0)
+        show(survivor.must(f"hapair join --via '/root/partner_shell {address}'", LONG_S))
+        for pool in self.pools:
+            victim.must(f"hapair drbd create {pool.name} --yes", LONG_S)
+
+    def run(self, cases, nodes):
+        super().run(cases, nodes)
+        for name, values in self.pauses.items():
+            show(f"{name}: the client paused for {spread(values)} s (min / median / max, n = {len(values)})")
