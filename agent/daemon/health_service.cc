@@ -79,6 +79,7 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
 LocalFacts HealthService::local_facts() const {
   LocalFacts facts = checks_.facts();
   facts.faults = faults_;
+  facts.faults.node |= sources_.fencing.faults();  // a query may have failed since the last poll
   for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
     facts.volatile_caches.push_back(cache.text);
