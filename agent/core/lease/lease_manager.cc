@@ -79,7 +79,12 @@ void LeaseManager::finish_cancellation(PoolIndex pool) {
   const PartnerPool* theirs = view_.partner.pool(pool);
   const bool agreed = theirs != nullptr && !theirs->armed && holds_nothing(*theirs) &&
                       view_.partner.has_seen(leases_[pool].cancel_serial);
-  if (agreed || view_.partner.proven_down()) store_.edit(pool).leased = false;
+  if (!agreed && !view_.partner.proven_down()) return;
+  PoolDurable& record = store_.edit(pool);
+  record.leased = false;
+  // Before it was fenced, the partner may have taken the pool without this node's knowledge. Its record must not win.
+  if (!agreed && record.held && !record.released && view_.lifecycle.last_step() >= leases_[pool].until)
+    record.epoch = Epoch(view_.ownership.known_epoch(pool).value() + kClaimReach + 1);
 }
 
 void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem) {
