@@ -13,7 +13,7 @@ FAILURES = {
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "join"}
-DRBD_LAYERS = {"moves": "move power-off", "mains": "mains held-shutdown"}
+DRBD_LAYERS = {"moves": "move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 

@@ -27,18 +27,17 @@ class LayersLab(FailureLab):
 class LayersCases(DrbdCases):
     lab_class = LayersLab
     faults = ("move", "power-off", "mains")
-    procedures = ("held-shutdown",)
+    procedures = ("lvm-filter", "held-shutdown")
 
     def __init__(self, lab):
         self.shared = Pool("homes", "alpha", "nfs", "disk", "10.9.1.102", disk=lab.shared_disk)
         super().__init__(lab, (self.shared, *REPLICATED))
 
-    def set_up(self):
-        super().set_up()
+    def lvm_filter(self):
         for server in self.lab.servers:
-            said = server.must("pvs --foreign --noheadings -o pv_name", LONG_S)
-            expect(said.split() == ["/dev/drbd101"] * (server is self.lab.beta),
-                   f"LVM on {server.node} does not see the disk below DRBD")
+            said = server.must("pvs --foreign --noheadings -o pv_name 2>/dev/null", LONG_S).split()
+            expect(said == ["/dev/drbd101"] * (server is self.lab.beta),
+                   f"LVM on {server.node} does not see the disk below DRBD: {said}")
 
     def move(self, victim):
         survivor, pool = self.partner_of(victim), self.pool_of(victim)
