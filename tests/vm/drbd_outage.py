@@ -1,5 +1,5 @@
-"""A stock iSCSI client's pause on a DRBD pool when its owner or its standby is switched off, beside Pacemaker with
-ocf:linbit:drbd. Both use hapair's target agent, so that only the cluster differs."""
+"""A stock iSCSI client's pause on a DRBD pool when its owner or its standby is switched off or hangs, beside Pacemaker
+with ocf:linbit:drbd. Both use hapair's target agent, so that only the cluster differs."""
 
 import json
 import re
@@ -8,6 +8,7 @@ from debian_agents import resource
 from drbd_cases import ReplicatingServer
 from early_boot import show
 from failure_lab import boot_options
+from failures import Failures
 from stack_figures import cib_of, start_pacemaker
 from stack_lab import LONG_S, Server, StackLab, wait
 from stack_outage import FENCE_AGENT, Outages, longest_pauses, spread, write_times
@@ -15,7 +16,6 @@ from stack_pair import Pool
 from stack_story import run_in_lab
 
 POOL = Pool("luns", "alpha", "iscsi", "drbd", "10.9.1.103")
-FAULTS = ("owner off", "standby off")
 # As in LINBIT's guide, with DRBD's default timings. Its handler needs the partner's real name.
 RIVAL_SETTINGS = ("sed -i -e s/partner-of-alpha/beta/ -e s/partner-of-beta/alpha/ "
                   "-e '/ping-\\|connect-int/d' -e 's|fence-peer .*|fence-peer /usr/lib/drbd/crm-fence-peer.sh; "
@@ -49,16 +49,34 @@ class OutageLab(StackLab):
             server.new_disks()
 
 
+class WitnessedServer(OutageServer):
+    def more_hardware(self):
+        return [*super().more_hardware(), "-device", "i6300esb", "-action", "watchdog=reset"]
+
+
+class WitnessedLab(OutageLab):
+    server_class = WitnessedServer
+
+    def make_disks(self, preset, disks, zfs):
+        super().make_disks(preset, [*disks, "mailbox"], zfs)
+
+
 class DrbdOutages(Outages):
+    faults = ("owner off", "standby off")
+    init_options = ""
+
+    def fail(self, victim, survivor):
+        victim.power_off()
+        survivor.must("echo off >/tmp/partner-power")
+
     def is_ready(self):
         return "ds:UpToDate/UpToDate" in self.owner.run("cat /proc/drbd")[1] and super().is_ready()
 
     def trial(self, fault):
         since = write_times(self.pair)
-        if fault == "owner off":
+        if fault.startswith("owner"):
             self.owner, self.standby = self.standby, self.owner
-        self.standby.power_off()
-        self.owner.must("echo off >/tmp/partner-power")
+        self.fail(self.standby, self.owner)
         self.pair.wait_writes()
         pause = max(longest_pauses(self.pair, since).values())
         show(f"{self.system}, {fault} ({self.standby.node}): {pause:.2f} s")
@@ -70,7 +88,7 @@ class DrbdOutages(Outages):
     def row(self):
         """The faults alternate, so that each node fails in each role."""
         self.settle()
-        columns = zip(*[[self.trial(fault) for fault in FAULTS] for _ in range(self.trials)])
+        columns = zip(*[[self.trial(fault) for fault in self.faults] for _ in range(self.trials)])
         return f"| {self.system} | {' | '.join(map(spread, columns))} |"
 
     def hand_to_pacemaker(self):
@@ -88,17 +106,33 @@ class DrbdOutages(Outages):
         self.owner, self.standby = sorted(self.lab.servers, key=self.has_pool, reverse=True)
 
     def run(self):
-        self.pair.set_up(edits="""-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
+        self.pair.set_up(f"--fence fence_lab --partner-fence fence_lab {self.init_options}",
+                         """-e 's/"pools":/"giveback": {"automatic": false}, &/'""")
         self.pair.connect()
         rows = [self.row()]
         self.hand_to_pacemaker()
         rows.append(self.row())
         print(f"\nSeconds between two acknowledged writes, min / median / max, n = {self.trials}\n")
-        print(f"| System | {' | '.join(FAULTS)} |", *rows, sep="\n")
+        print(f"| System | {' | '.join(self.faults)} |", *rows, sep="\n")
         self.pair.verify()
+
+
+class WitnessedHangs(DrbdOutages):
+    faults = ("owner hangs", "standby hangs")
+    init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
+
+    def is_ready(self):
+        return super().is_ready() and (self.system != "hapair" or self.owner.run("hapair health", LONG_S)[0] == 0)
+
+    def fail(self, victim, survivor):
+        survivor.must("echo frozen >/tmp/partner-power")
+        Failures.pause(victim)
+        wait(f"{victim.node} is fenced", lambda: "off" in survivor.must("cat /tmp/partner-power"))
+        victim.power_off()
 
 
 def measure(lab, built, given):
     built(given.preset, "ccmd", "hapaird", "hapair")
-    run_in_lab(lab, given.preset, [POOL], lambda stack_lab: DrbdOutages(stack_lab, POOL, given.outage).run(), OutageLab)
+    outages, lab_class = (WitnessedHangs, WitnessedLab) if given.setup == "witness" else (DrbdOutages, OutageLab)
+    run_in_lab(lab, given.preset, [POOL], lambda stack_lab: outages(stack_lab, POOL, given.outage).run(), lab_class)
     return 0
