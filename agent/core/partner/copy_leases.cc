@@ -22,7 +22,7 @@ void CopyLeases::on_seen(const CopySeen& seen) {
   if (applies(seen.pool)) entry.harmless = std::max(entry.harmless, seen.witness_earlier.harmless);
 }
 
-// A vote is never harmless by itself, because a later ballot may complete it.
+// A vote alone is never harmless, because a later ballot may complete it.
 void CopyLeases::on_learned(PoolIndex pool, Instant began, const BallotOutcome& outcome) {
   if (!applies(pool)) return;
   Entry& entry = entries_[pool];

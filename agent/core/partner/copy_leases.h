@@ -20,7 +20,7 @@
 //   3. Every read that begins after the decision shows it (ownership_reader.h).
 //   4. The partner waits for kCopyLease after the decision. By then, every earlier read has expired.
 //
-// Not covered: a node whose clock stands still, as in a paused virtual machine, and the cases in ownership_ballot.h.
+// Not covered: a node whose clock stops, as in a paused virtual machine, and the cases in ownership_ballot.h.
 #pragma once
 
 #include <chrono>
