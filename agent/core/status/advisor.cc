@@ -82,12 +82,17 @@ NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
               : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way)};
 }
 
+bool fence_has_failed(const EngineState& view, PoolIndex pool) {
+  return view.fence.failing() || (view.pools[pool].in(PoolState::fencing) && view.fence.attempt() > 1);
+}
+
 // Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
 NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
+  const bool fence_may_help = wants_fence(view.rules.decide(now, pool)) && !fence_has_failed(view, pool);
   const bool stuck = view.pools[pool].in(PoolState::fencing) && view.partner.verdict() == Verdict::unreachable &&
                      now >= view.partner.silence_over_at() && view.partner_leases.expiry_possible(pool) &&
-                     !view.source().expiry_at(pool) && !wants_fence(view.rules.decide(now, pool));
+                     !view.source().expiry_at(pool) && !fence_may_help;
   if (!stuck) return {};
   const bool mailbox = view.config.policy.lease_arbiter == LeaseArbiter::mailbox;
   return {
@@ -110,8 +115,8 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
   for (const PoolIndex i : pools) {
     const PoolMachine& pool = view.pools[i];
-    const bool failed = view.fence.failing() || (pool.in(PoolState::fencing) && view.fence.attempt() > 1);
-    const bool retried = failed && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
+    const bool retried =
+        fence_has_failed(view, i) && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
     if (retried && (pool.claims() || pool.takeover_refused()) && !pool.disk_refused()) {
       return {
           fmt::format("{} is not taken over: fencing was not confirmed", name_of(view, i)),
