@@ -172,6 +172,7 @@ class StackLab:
             if line.endswith(".rules"):
                 root.write(f"/etc/udev/rules.d/{Path(line).name}", "")
         make_initramfs(root, str(self.folder / "initramfs"), "initramfs-tools")
+        self.add_files(root)
         for machine in self.machines.values():
             machine.disks = disks
             root.write("/etc/hostname", f"{machine.node}\n")
@@ -181,6 +182,9 @@ class StackLab:
             for name in machine.own_files():
                 root.unlink(name)
         shutil.rmtree(root.folder)
+
+    def add_files(self, root):
+        """For further labs."""
 
     def partition(self, disk, count):
         """Only the first and the last partition have room for a client's writes."""
