@@ -14,6 +14,9 @@ from stack_story import Story, run_in_lab
 POOLS = [Pool("files", "alpha", "nfs", "lvm", "10.9.1.101"), Pool("office", "alpha", "smb", "disk", "10.9.1.108")]
 # By installed path, the folder in the release's build.
 PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "usr/bin/hapair": "agent/cli"}
+# The release is built without optimization, and on an emulated processor its hapaird misses faster heartbeats.
+SLOWEST_HEARTBEATS = ("""-e 's/"floor_ms": 300/"floor_ms": 1000, "ceiling_ms": 3000, "agent_floor_ms": 3000/' """
+                      """-e 's/"pace_ms": 50/"pace_ms": 200, "operation_deadline_ms": 500/'""")
 
 
 class UpgradeLab(StackLab):
@@ -42,7 +45,8 @@ class UpgradeStory(Story):
 
     def run(self):
         """A file handle that changed would give the NFS client's open files an I/O error."""
-        self.begin()
+        self.pair.set_up(edits=SLOWEST_HEARTBEATS)
+        self.pair.connect()
         self.upgrade(self.beta)
         self.for_moving("move {} beta")
         self.wait_on(self.beta, "a move from the earlier release")
