@@ -22,12 +22,17 @@ void check_program(ConfigObject& object, const std::string& key, const std::vect
 
 }  // namespace
 
+std::vector<std::string> ssh_command(const std::string& partner) {
+  return {"ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=20", "-o", "ServerAliveInterval=15", "root@" + partner};
+}
+
 DrillConfig read_drills(ConfigObject& root) {
   ConfigObject object = root.object("drills", false);
   DrillConfig drills;
   drills.partner_command = object.texts("partner_command");
   if (!drills.partner_command.empty()) check_program(object, "partner_command", drills.partner_command);
   drills.allow = object.texts("allow");
+  if (!object.has("allow")) drills.allow = {"power-off"};
   for (const std::string& fault : drills.allow) check_fault(object, "allow", fault);
   drills.longest = object.milliseconds("longest_ms");
   drills.probe = object.text("probe");

@@ -36,6 +36,9 @@ struct DrillConfig {
   std::vector<DrillProgram> programs;
 };
 
+// The default of `partner_command`. Its first word is a name in PATH.
+std::vector<std::string> ssh_command(const std::string& partner);
+
 // Problems are added to `root`.
 DrillConfig read_drills(ccm::ConfigObject& root);
 // Reads only the "drills" section of the file.

@@ -160,6 +160,7 @@ void read_recovery(ConfigObject& object, PoolConfig& into) {
   into.on_stop_failure = object.choice<OnStopFailure>("on_stop_failure", kOnStopFailure);
   into.limits.failure_timeout = object.milliseconds("failure_timeout_ms");
   into.limits.parallel_actions = object.integer<int>("parallel_actions");
+  into.space_warning_percent = object.integer<int>("space_warning_percent");
   object.leave("ping_targets");
   if (object.has("ping_targets")) into.ping_targets = object.texts("ping_targets");
   if (const std::size_t most = object.definition("ping_targets").max_items(); into.ping_targets.size() > most) {

@@ -75,6 +75,7 @@ class Engine {
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return state_.partner.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return state_.partner.view(); }
   [[nodiscard]] bool hears_partner() const { return state_.partner.responds(); }
+  [[nodiscard]] bool partner_known_down() const { return state_.partner.known_down(); }
   [[nodiscard]] bool partner_wants_fence() const { return state_.partner.wants_fence(); }
   [[nodiscard]] bool record_unwritable() const { return state_.store.failing(); }
   [[nodiscard]] const StandbyDirectives& standby() const { return state_.store.wanted().standby; }

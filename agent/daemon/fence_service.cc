@@ -100,8 +100,12 @@ std::uint16_t FenceService::faults() const {
 
 void FenceService::describe(control::v1::StatusReply& reply) const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
-    *reply.add_fence_health() = status_of(monitor_.device(i), monitor_.testing(i));
+    control::v1::FenceDeviceStatus& device = *reply.add_fence_health();
+    device = status_of(monitor_.device(i), monitor_.testing(i));
+    const DevicePlan& plan = monitor_.states()[i]->plan();
+    device.set_untested(plan.status == StatusMeaning::power && !plan.measured_off);
   }
+  if (partner_stays_off()) reply.mutable_partner_status()->set_known_down(true);
 }
 
 }  // namespace hapair::agent

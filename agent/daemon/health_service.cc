@@ -51,7 +51,7 @@ void HealthService::update_faults() {
 
 void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   const Instant now = clock_.now();
-  checks_.poll();
+  checks_.poll(status);
   first_look_done_ |= probed && sources_.pools.storage().surveyed();
   update_faults();
   control::v1::NodeReport report = own_report(status, local_facts());

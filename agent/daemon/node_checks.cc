@@ -5,8 +5,10 @@
 #include <memory>
 #include <utility>
 #include "agent/base/os/text.h"
+#include "agent/core/model/transitions.h"
 #include "agent/health/reachability/frame_probe.h"
 #include "agent/types/resource_type.h"
+#include "ccm/base/enum_text.h"
 
 namespace hapair::agent {
 namespace {
@@ -46,7 +48,8 @@ NodeChecks::NodeChecks(sd_event* loop, const Clock& clock, ProcessRunner& runner
       config_(config),
       log_event_(std::move(outputs.log_event)),
       files_(std::move(key_fingerprint)),
-      readiness_(clock, runner, "/proc/self/exe", std::move(outputs.readiness_changed)) {}
+      readiness_(clock, runner, "/proc/self/exe", std::move(outputs.readiness_changed)),
+      spaces_(clock, runner) {}
 
 void NodeChecks::configure() {
   constexpr Duration kProbeInterval = std::chrono::seconds(10);
@@ -67,6 +70,14 @@ void NodeChecks::configure() {
   conflict_poll_.emplace(
       loop_, [guard](const std::stop_token&) { return guard->poll(); },
       std::bind_front(&NodeChecks::on_conflicts, this));
+}
+
+void NodeChecks::poll(const control::v1::StatusReply& status) {
+  readiness_.poll();
+  for (PoolIndex i = 0; const control::v1::PoolStatus& pool : status.pools()) {
+    spaces_.poll(i, config_.pools.at(i), pool.state() == PoolState::serving);
+    ++i;
+  }
 }
 
 void NodeChecks::on_conflicts(std::vector<AddressConflict> conflicts) {
@@ -117,6 +128,16 @@ LocalFacts NodeChecks::facts() const {
                    .lossy_links = lossy_links_,
                    .exposures = files_.exposures()};
   for (PoolIndex i = 0; i < config_.pools.size(); ++i) facts.gaps.push_back(readiness_.gaps(i));
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    const std::optional<Space> space = spaces_.space(i);
+    if (!space) continue;
+    LocalFacts::PoolSpace& entry = facts.spaces.emplace_back();
+    entry.space.set_pool(config_.pools[i].name.text());
+    entry.space.set_used_bytes(space->used_bytes);
+    entry.space.set_free_bytes(space->free_bytes);
+    entry.warning_percent = config_.pools[i].space_warning_percent;
+    entry.low = entry.warning_percent > 0 && space->used_percent() >= entry.warning_percent;
+  }
   for (const AddressConflict& each : conflicts_)
     facts.taken_addresses.push_back({each.pool, each.address, each.other_host});
   return facts;

@@ -1,4 +1,4 @@
-// Runs this node's background checks: the files, each pool's readiness, the links' frame sizes and address conflicts.
+// Runs this node's background checks: the files, each pool's readiness and space, frame sizes and address conflicts.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@
 #include "agent/health/facts.h"
 #include "agent/health/file_watch.h"
 #include "agent/health/readiness/readiness_watch.h"
+#include "agent/health/readiness/space_watch.h"
 #include "agent/types/address/address_guard.h"
 
 namespace hapair::agent {
@@ -29,7 +30,7 @@ class NodeChecks {
   // Call at the start, and after each reload.
   void configure();
   // Call every second.
-  void poll() { readiness_.poll(); }
+  void poll(const control::v1::StatusReply& status);
   // Adds the accounts that this node's pools use to `own`, and checks those in the partner's report.
   void compare_accounts(control::v1::NodeReport& own, const control::v1::NodeReport& partners);
   void hurry() { readiness_.hurry(); }
@@ -48,6 +49,7 @@ class NodeChecks {
   LogEvent log_event_;
   FileWatch files_;
   ReadinessWatch readiness_;
+  SpaceWatch spaces_;
   std::vector<LocalFacts::LossyLink> lossy_links_;
   std::vector<AddressConflict> conflicts_;
   std::vector<std::string> guarded_;  // describes what conflict_poll_ watches

@@ -186,6 +186,7 @@ void describe_partner(const Engine& engine, const PartnerLink& link, const Agent
   const heartbeat::PartnerWatch& watch = link.watch();
   partner.set_verdict(std::string(heartbeat::text_of(assessment.verdict)));
   partner.set_since_ns(ns_of(assessment.since));
+  partner.set_known_down(engine.partner_known_down());
   for (const heartbeat::Evidence& evidence : assessment.because) {
     control::v1::Evidence& out = *partner.add_because();
     out.set_when_ns(ns_of(evidence.when));

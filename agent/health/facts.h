@@ -27,6 +27,12 @@ struct LocalFacts {
     std::string other_host;
   };
 
+  struct PoolSpace {
+    control::v1::PoolSpace space;
+    int warning_percent = 0;
+    bool low = false;  // at least that much is used
+  };
+
   NodeFaults faults{};
   std::string file_problem{};       // for NodeFaults::kFileInvalid
   bool file_needs_restart = false;  // for NodeFaults::kFileNotLoaded
@@ -36,6 +42,7 @@ struct LocalFacts {
   std::vector<LossyLink> lossy_links{};
   std::vector<TakenAddress> taken_addresses{};
   std::vector<Exposure> exposures{};
+  std::vector<PoolSpace> spaces{};
 };
 
 struct HealthFacts {

@@ -48,6 +48,21 @@ Hold local_hold(const std::string& what, const std::string& node) {
                    run_on(node, "hapair enable " + what));
 }
 
+// The hold shows which node has the right file.
+void advise_on_outdated_file(const StatusReply& status, control::v1::Health& health) {
+  const Hold* outdated = outdated_file_hold(health);
+  if (outdated == nullptr) return;
+  const std::string release = outdated->release();
+  const std::string update =
+      run_on(outdated->subject() == status.node() ? status.partner() : status.node(), "hapair apply");
+  for (control::v1::HealthFinding& finding : *health.mutable_findings()) {
+    if (finding.next_step() == apply_right_file() || finding.next_step() == release) finding.set_next_step(update);
+  }
+  for (Hold& hold : *health.mutable_holds()) {
+    if (&hold == outdated) hold.set_release(update);
+  }
+}
+
 }  // namespace
 
 std::set<HoldKey> shared_holds(const StatusReply& status) {
@@ -96,6 +111,14 @@ void list_holds(const StatusReply& status, const HealthFacts& facts, control::v1
   if (maintenance) holds.push_back(local_hold("maintenance", status.partner()));
   std::ranges::sort(holds, {}, [](const Hold& hold) { return std::tie(hold.subject(), hold.kind()); });
   health.mutable_holds()->Add(holds.begin(), holds.end());
+  advise_on_outdated_file(status, health);
+}
+
+const Hold* outdated_file_hold(const control::v1::Health& health) {
+  const auto found = std::ranges::find_if(health.holds(), [](const Hold& hold) {
+    return hold.kind() == HoldKind::standby && hold.reason().starts_with(kOutdatedFileReason);
+  });
+  return found == health.holds().end() ? nullptr : &*found;
 }
 
 bool held_by_apply(const StatusReply& status) {

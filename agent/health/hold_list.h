@@ -20,5 +20,7 @@ inline constexpr std::string_view kApplyHoldReason =
 inline constexpr const char* kFinishApply =
     "wait for hapair apply, or run it again; only if the other node is off, use hapair enable takeover";
 bool held_by_apply(const control::v1::StatusReply& status);
+// The standby of a node that has missed a change of the configuration. Null if there is none.
+const control::v1::Hold* outdated_file_hold(const control::v1::Health& health);
 
 }  // namespace hapair::agent

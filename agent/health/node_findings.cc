@@ -313,6 +313,12 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
   const std::string place = "on " + node + ", ";
   for (const auto& [text, remedy] : facts.exposures) extras.warn({"security", node, place + text, remedy});
   NodeReport report;
+  for (const auto& [space, percent, low] : facts.spaces) {
+    *report.add_spaces() = space;
+    if (low)
+      extras.warn({"space", node, fmt::format("{} is at least {} % full", space.pool(), percent),
+                   run_on("", "hapair pool grow " + space.pool(), "delete data, or enlarge its disk"), space.pool()});
+  }
   report.mutable_details()->Add(details.all().begin(), details.all().end());
   report.mutable_extras()->Add(extras.all().begin(), extras.all().end());
   return report;

@@ -85,6 +85,19 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
   }
 }
 
+void add_space(const HealthFacts& facts, bool served_here, PoolSummary& summary) {
+  const auto add = [&summary](const control::v1::PoolSpace& space) {
+    if (space.pool() != summary.name()) return;
+    summary.set_used_bytes(space.used_bytes());
+    summary.set_free_bytes(space.free_bytes());
+  };
+  if (served_here) {
+    std::ranges::for_each(facts.local.spaces, add, &LocalFacts::PoolSpace::space);
+  } else {
+    std::ranges::for_each(facts.partner_report.spaces(), add);
+  }
+}
+
 }  // namespace
 
 void check_services(const StatusReply& status, const HealthFacts& facts, Findings& findings,
@@ -100,6 +113,7 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
     summary.set_node(service.node);
     summary.set_state(std::string(text_of(service.state)));
     if (service.state != ServiceState::serving) summary.clear_clients();
+    if (service.state == ServiceState::serving) add_space(facts, service.node == status.node(), summary);
     check_service(status, pool, service, i < facts.to_do.size() ? facts.to_do[i] : "", findings);
     ++i;
     if (pool.maintenance() && !pool.stopped())

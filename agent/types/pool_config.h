@@ -76,6 +76,7 @@ struct PoolConfig {
   SequenceLimits limits{};
   OnStopFailure on_stop_failure = OnStopFailure::fence;
   std::vector<std::string> ping_targets{};  // IP addresses on the client network
+  int space_warning_percent = 0;            // zero: never
 };
 
 using PoolList = std::vector<PoolConfig>;

@@ -45,7 +45,8 @@ set_tests_properties(host.truth host.health.slow PROPERTIES LABELS long-host TIM
 hapair_host_test(host.apply.short apply_test.py Changes.test_a_pair_is_set_up_and_changed_from_either_node
   Replacement.test_a_survivor_with_a_file_of_its_own)
 hapair_host_test(host.apply apply_test.py)
-set_tests_properties(host.apply PROPERTIES LABELS long-host TIMEOUT 3600)
+hapair_host_test(host.jobs jobs_test.py)
+set_tests_properties(host.apply host.jobs PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
 hapair_host_test(host.filesystem filesystem_test.py)
 hapair_host_test(host.access access_test.py)

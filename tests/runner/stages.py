@@ -98,7 +98,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("demo",), root=True),
         Stage("host-long", Tier.FULL, "all drills and health faults, apply, the demo's parts, and Pacemaker's agents",
               [ctest("host-long", "dev", "-L", "long-host", parallel=min(2 * jobs, 8))],
-              packages=("tests", "demo", "cluster"), root=True),
+              packages=("tests", "demo", "cluster", "samba"), root=True),
         Stage("smb", Tier.FULL, "SMB pools with local users, named clients and a domain",
               [["/usr/bin/python3", "-B", "tests/host/smb_test.py", "build/dev"]],
               packages=("tests", "demo", "samba"), root=True),

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,14 @@ std::optional<Number> parse_number(std::string_view text, int base = 10) {
   Number number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
   return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+// Such as "1.5 GiB".
+inline std::string bytes_text(std::uint64_t bytes) {
+  constexpr std::string_view kPrefixes = "KMGTPE";
+  std::size_t step = 0;
+  for (; bytes >= std::uint64_t{1} << 20U; bytes >>= 10U) ++step;
+  return std::to_string(bytes >> 10U) + "." + std::to_string(bytes % 1024 * 10 / 1024) + " " + kPrefixes[step] + "iB";
 }
 
 inline std::string whole_ms(Duration time) { return std::to_string(time / std::chrono::milliseconds(1)); }

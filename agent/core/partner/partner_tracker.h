@@ -77,6 +77,12 @@ class PartnerTracker {
   [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
   // As went_down(), and the partner was not running this pool.
   [[nodiscard]] bool went_down_without(PoolIndex index) const { return went_down_ && view() && !may_run(*pool(index)); }
+  // True if it is proven or confirmed to be down, or has shut down without any pool.
+  [[nodiscard]] bool known_down() const {
+    return proven_down() || confirmed_down() ||
+           (went_down_ && view() &&
+            std::ranges::none_of(view()->pools, [](const auto& each) { return may_run(each); }));
+  }
   [[nodiscard]] const ShutdownWatch& shutdown() const { return shutdown_; }
   // True if the partner sends heartbeats but hears none, and so considers this node silent. Always false with Corosync
   // or Pacemaker, which handle that case themselves.

@@ -85,9 +85,10 @@ std::expected<HoldNoteMap, std::string> decode_holds(std::span<const std::byte> 
   for (std::size_t at = sizeof header; at < length; at += sizeof(HoldEntryLayout)) {
     const auto entry = layout_at<HoldEntryLayout>(bytes, at);
     if (entry.kind >= kHoldKinds) return std::unexpected("it has an unknown kind of hold");
-    notes[{static_cast<HoldKind>(entry.kind), text_in(entry.subject)}] = {
-        text_in(entry.by), text_in(entry.reason), entry.since_wall_us,
-        entry.ends_ns == 0 ? std::nullopt : std::optional(instant_of_ns(entry.ends_ns) + shift)};
+    HoldNote& note = notes[{static_cast<HoldKind>(entry.kind), text_in(entry.subject)}];
+    note = {text_in(entry.by), text_in(entry.reason), entry.since_wall_us};
+    if (entry.ends_ns != 0) note.ends = instant_of_ns(entry.ends_ns) + shift;
+    if (note.reason == kPairStopReason && header.boot_id != clocks.boot_id) note.ends = clocks.now;
   }
   return notes;
 }

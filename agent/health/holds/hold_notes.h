@@ -19,6 +19,14 @@ enum class HoldKind : std::uint8_t { stopped = 0, pinned = 1, pool_maintenance =
 inline constexpr std::uint8_t kHoldKinds = 4;
 std::string_view text_of(HoldKind kind);
 
+// These reasons are stored, and mark the holds that hapair's own commands set.
+// A pool that is stopped for this reason starts again after a node's next boot.
+inline constexpr std::string_view kPairStopReason = "the pair is stopped until a node boots";
+// The standby of a node that has missed a change ends with `hapair apply`. With the second reason, an operator had set
+// the standby before, so it stays.
+inline constexpr std::string_view kOutdatedFileReason = "its configuration is outdated";
+inline constexpr std::string_view kOutdatedInStandbyReason = "its configuration is outdated, and it was in standby";
+
 struct HoldKey {
   HoldKind kind = HoldKind::stopped;
   std::string subject;  // a pool; a node for `standby`

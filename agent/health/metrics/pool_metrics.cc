@@ -19,6 +19,9 @@ constexpr Metric kPoolState{"hapair_pool_state", "The pool's state on this node,
 constexpr Metric kServiceState{"hapair_pool_service_state",
                                "The pool's state for its clients, on whichever node it runs."};
 constexpr Metric kPoolClients{"hapair_pool_clients", "Hosts that are connected to the pool; absent if unknown."};
+constexpr Metric kUsedBytes{"hapair_pool_used_bytes",
+                            "Used space of the pool's ZFS pool or fullest file system; absent if unknown."};
+constexpr Metric kFreeBytes{"hapair_pool_free_bytes", "Free space of the same; absent if unknown."};
 constexpr Metric kOwner{"hapair_pool_owner", "The pool's owner, as known to this node."};
 constexpr Metric kAway{"hapair_pool_away_from_home",
                        "Whether this node serves a pool whose home is the partner, and which is not pinned here."};
@@ -88,6 +91,9 @@ void show_pools(const StatusReply& status, Exposition& page) {
     page.add_states(kServiceState, {{"pool", pool.name()}}, "state", label_values(agent::ServiceState::unknown),
                     pool.state());
     if (pool.has_clients()) page.add(kPoolClients, {{"pool", pool.name()}}, pool.clients());
+    if (!pool.has_free_bytes()) continue;
+    page.add(kUsedBytes, {{"pool", pool.name()}}, static_cast<double>(pool.used_bytes()));
+    page.add(kFreeBytes, {{"pool", pool.name()}}, static_cast<double>(pool.free_bytes()));
   }
   for (const PoolStatus& pool : status.pools()) {
     const Labels of_pool{{"pool", pool.name()}};

@@ -12,6 +12,8 @@ int main(int argc, char** argv) {
   add_status_commands(line);
   add_acting(line);
   add_pool(line);
+  add_share(line);
+  add_pair(line);
   add_resource(line);
   add_standby(line);
   add_mailbox(line);
@@ -22,6 +24,7 @@ int main(int argc, char** argv) {
   add_init(line);
   add_apply(line);
   add_join(line);
+  add_backup(line);
   add_prepare(line);
   add_reload(line);
   add_restart(line);
@@ -33,10 +36,10 @@ int main(int argc, char** argv) {
   line.set_heading("Watch the pair",
                    {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "metrics"});
   line.set_heading("Move and hold pools",
-                   {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby"});
+                   {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby", "pair"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
-  line.set_heading("Set up and change",
-                   {"mailbox", "drbd", "check", "init", "apply", "join", "prepare", "reload", "restart", "key"});
+  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "join", "backup",
+                                         "restore", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);

@@ -133,9 +133,12 @@ void check_restarts(const agent::AgentConfig& config, const Json& there, std::ve
 void check_takeover(const Fault& fault, const agent::AgentConfig& config, const PairView& view,
                     std::vector<Point>& points) {
   const std::string partner = config.pair.partner.text();
-  add(points, fmt::format("{} has a pool to take over", partner),
-      std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
-      fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));
+  // A power-off also tests the fence device, which needs no pool.
+  if (fault.name != "power-off") {
+    add(points, fmt::format("{} has a pool to take over", partner),
+        std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
+        fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));
+  }
   if (fault.pools != Pools::taken) return;
   check_fences(view.here, 2, points);
   add(points, "automatic takeover is on", config.takeover.automatic,

@@ -17,6 +17,10 @@ std::expected<Setting, cli::Failure> load(const Common& common) {
   if (!config) return std::unexpected(cli::Failure{Exit::configuration, config.error().lines().front()});
   auto drills = agent::load_drill_config(common.config);
   if (!drills) return std::unexpected(cli::Failure{Exit::configuration, drills.error().lines().front()});
+  if (std::vector<std::string>& words = drills->partner_command; words.empty()) {
+    words = agent::ssh_command(config->pair.partner.text());
+    if (const std::string found = agent::program_named(words.front()); !found.empty()) words.front() = found;
+  }
   return Setting{std::move(*config), std::move(*drills)};
 }
 
@@ -45,11 +49,6 @@ Json status_here(const Common& common, std::string& silence) {
 PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
-  if (drills.partner_command.empty()) {
-    view.silence =
-        "drills.partner_command is not set; set it to a command such as [\"/usr/bin/ssh\", \"root@PARTNER\"]";
-    return view;
-  }
   const auto ran = agent::run_attached(on_partner(drills, {"hapair", "status", "--json"}), kPartnerTimeout);
   Json there = Json::parse(ran.out, nullptr, false);
   if (there.is_object() && !there.contains("error")) {
@@ -59,7 +58,7 @@ PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
     view.silence = ran.end == End::could_not_start ? ran.reason
                    : there.is_object()             ? there.value("error", std::string())
                    : ran.end == End::timed_out ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
-                                               : "running hapair status through drills.partner_command failed";
+                                               : "running hapair status through ssh or drills.partner_command failed";
   }
   return view;
 }

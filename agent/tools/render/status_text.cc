@@ -333,6 +333,7 @@ std::string fencing(const StatusReply& status, const Style& style) {
       health +=
           fmt::format(", read \"{}\" {} ago", device.reading(), duration_text(status.now_ns() - device.queried_ns()));
     }
+    if (device.untested()) health += ", never tested";
     out += line("  " + device.name(), device.problem().empty() ? health : health + ": " + device.problem(), style);
   }
   return out;

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <vector>
+#include "agent/base/os/text.h"
 #include "agent/core/model/service_state.h"
 #include "agent/tools/render/health_text.h"
 #include "ccm/base/enum_text.h"
@@ -101,6 +102,12 @@ std::string summary_text(const control::v1::StatusReply& status, const Style& st
   if (!status.to_do().empty() && !advised && !health.planned())
     attention += fmt::format("\n{}\nNext: {}\n",
                              wrapped("On " + status.node() + ": " + status.reason(), 0, style.width), status.to_do());
+  for (const auto& device : status.fence_health()) {
+    if (device.untested() && health.findings().empty())
+      attention +=
+          fmt::format("The fence device {} has never switched {} off. To test it: hapair drill run power-off\n",
+                      device.name(), status.partner());
+  }
   return verdict_text(health, style) + "\n" + node_table(health, style) + "\n" + pool_table(health.pools(), style) +
          (attention.empty() ? "" : "\n" + attention);
 }
@@ -121,6 +128,9 @@ std::string pool_details_text(const control::v1::PoolDetails& details, const Sty
   return pool_table(alone, style) + "\n" + table_text(rows, style) +
          "\nAddresses: " + wrapped(or_dash(joined(pool.addresses())), kIndent, style.width) +
          (pool.exports().empty() ? "" : "\nExports:   " + joined(pool.exports(), "\n" + std::string(kIndent, ' '))) +
+         (pool.has_free_bytes() ? fmt::format("\nSpace:     {} free of {}", bytes_text(pool.free_bytes()),
+                                              bytes_text(pool.used_bytes() + pool.free_bytes()))
+                                : "") +
          "\nClients:   " + wrapped(clients, kIndent, style.width) + "\n" + (attention.empty() ? "" : "\n" + attention);
 }
 

@@ -46,6 +46,25 @@ void BlockSetup::keep(const std::string& name, const block::Target& own, const s
   if (pool.option("serial").empty()) pool.options["serial"] = {own.disks.empty() ? serial : own.disks.front().identity};
 }
 
+// A disk's default identity depends on its number, so a new disk could pass for one that was removed.
+std::vector<ShareList> BlockSetup::lists_of(const block::Target& target, std::string_view disks, std::string_view hosts,
+                                            const std::string& identity) {
+  const auto device_of = [](const std::string& entry) {
+    const std::vector<std::string> words = files::split_trimmed(entry, " \t");
+    return words.size() < 2 ? entry : words[1];
+  };
+  std::uint32_t highest = 0;
+  for (const block::Disk& disk : target.disks) highest = std::max(highest, disk.number);
+  const auto entry_for = [name = target.name, identity, highest](const std::string& given) mutable {
+    const std::string entry = fmt::format("{} {}", ++highest, given);
+    if (given.contains(" " + identity + "=")) return entry;
+    return fmt::format("{} {}={}", entry, identity, block::uuid_for(name + " " + given.substr(0, given.find(' '))));
+  };
+  ShareList clients = client_list(hosts, true);
+  clients.no_entry = "none";
+  return {{.key = "lun", .parameter = disks, .name_of = device_of, .entry_for = entry_for}, clients};
+}
+
 void BlockSetup::review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
                                Review& review) {
   const std::vector<std::string> hosts = files::split_trimmed(resource.parameter(parameter), " ,\t\r\n");

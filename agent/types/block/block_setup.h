@@ -19,6 +19,9 @@ class BlockSetup : public TypeSetup {
   static std::string host_list(const PlannedPool& pool);
   // `own` has the disks if the resource is hapair's target. `serial` is the parameter of Debian's agent.
   static void keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool);
+  // `identity` is the name of the option that identifies a disk.
+  static std::vector<ShareList> lists_of(const block::Target& target, std::string_view disks, std::string_view hosts,
+                                         const std::string& identity);
   // Says who has access. `parameter` has the list of hosts.
   static void review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
                             Review& review);

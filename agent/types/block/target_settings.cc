@@ -40,13 +40,6 @@ bool is_uuid(const std::string& text) {
                             [](unsigned char c, char form) { return form == '-' ? c == '-' : std::isxdigit(c) != 0; });
 }
 
-// Version 8 of RFC 9562.
-std::string uuid_for(const std::string& text) {
-  const std::string digits = digits_for(text);
-  return digits.substr(0, 8) + "-" + digits.substr(8, 4) + "-8" + digits.substr(13, 3) + "-a" + digits.substr(17, 3) +
-         "-" + digits.substr(20);
-}
-
 // LIO makes a disk's WWID of the first 25 hexadecimal digits in its serial number.
 std::string wwid_digits(std::string serial) {
   constexpr std::size_t kUsedDigits = 25;
@@ -149,6 +142,13 @@ std::vector<std::string> host_names(const std::string& list, Target& target) {
 }  // namespace
 
 std::string digits_for(const std::string& text) { return files::stable_hash(text + "; hapair's disk identity"); }
+
+// Version 8 of RFC 9562.
+std::string uuid_for(const std::string& text) {
+  const std::string digits = digits_for(text);
+  return digits.substr(0, 8) + "-" + digits.substr(8, 4) + "-8" + digits.substr(13, 3) + "-a" + digits.substr(17, 3) +
+         "-" + digits.substr(20);
+}
 
 Target parse_iscsi_target(const Settings& settings) {
   Target target{.name = settings("iqn"), .disks = {}, .hosts = {}, .chap_file = settings("chap_file")};

@@ -43,5 +43,6 @@ Target parse_nvme_target(const Settings& settings);
 NvmePort parse_nvme_port(const Settings& settings);
 // 32 hexadecimal digits that depend only on the text. Clients identify disks by them, so they must never change.
 std::string digits_for(const std::string& text);
+std::string uuid_for(const std::string& text);  // made of those digits
 
 }  // namespace hapair::block

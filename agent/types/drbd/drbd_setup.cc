@@ -137,6 +137,24 @@ std::string drbd_minor_of(const std::string& device) {
   return numbered ? device.substr(kPrefix.size()) : "";
 }
 
+// DRBD refuses a resize during a resync, so a repeated run must see that the device has grown already.
+Checked resize_drbd(const agent::DrbdConfig& drbd, Growth& growth) {
+  constexpr std::uint64_t kBytesPerBitmapByte = 32768;
+  constexpr std::uint64_t kOtherMetadataBytes = 1U << 20U;
+  const std::uint64_t old_bytes = device_bytes(drbd.device());
+  const auto has_room = [&] {
+    return device_bytes(drbd.device()) + growth.disk_bytes / kBytesPerBitmapByte + kOtherMetadataBytes <
+           growth.disk_bytes;
+  };
+  if (!has_room()) return {};
+  if (const auto done = words_from({"drbdadm", "resize", drbd.resource}); !done) return std::unexpected(done.error());
+  // The kernel first asks the partner for the size of its disk.
+  for (int tries = 0; has_room() && tries < 300; ++tries) ::usleep(100'000);
+  if (has_room()) return std::unexpected(drbd.device() + " has not grown; check that the copies are connected");
+  growth.record(drbd.device(), old_bytes, device_bytes(drbd.device()));
+  return {};
+}
+
 class DrbdSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
@@ -168,6 +186,11 @@ class DrbdSetup final : public TypeSetup {
   // The nodes must change this together, or their link stays down.
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
     if (old.type == agent::kDrbdType) pool.verify_partner = old.parameter("verify_partner") == "true";
+  }
+
+  Checked grow(const ResourceConfig& resource, Growth& growth) const override {
+    const auto drbd = agent::drbd_of(*growth.pool);
+    return drbd && resource.type == agent::kDrbdType ? resize_drbd(*drbd, growth) : Checked();
   }
 
   void add_resources(Recipe& recipe) const override {

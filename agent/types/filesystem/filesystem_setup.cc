@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include "agent/base/os/run_to_end.h"
+#include "agent/types/filesystem/filesystem_growth.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/fd.h"
 
@@ -54,6 +55,11 @@ class FilesystemSetup final : public TypeSetup {
     const std::string device = resource.parameter("device");
     if ((resource.is("Filesystem") || resource.is("filesystem")) && std::ranges::count(storage.devices, device) > 0)
       storage.commands.push_back({"mkfs." + resource.parameter("fstype"), device});
+  }
+
+  Checked grow(const ResourceConfig& resource, Growth& growth) const override {
+    if (!resource.is("Filesystem") && !resource.is("filesystem")) return {};
+    return grow_file_system(resource.parameter("directory"), growth);
   }
 
   void add_resources(Recipe& recipe) const override {

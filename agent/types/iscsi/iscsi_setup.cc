@@ -125,6 +125,10 @@ class IscsiSetup final : public BlockSetup {
     keep(old.parameter("iqn"), block::parse_iscsi_target(old.settings()), old.parameter("scsi_sn"), pool);
   }
 
+  std::vector<ShareList> share_lists(const ResourceConfig& resource) const override {
+    return lists_of(block::parse_iscsi_target(resource.settings()), "luns", "initiators", "serial");
+  }
+
   // Discovery would also log in to the other pools on that node.
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig&,
                          const std::vector<std::string>& addresses) const override {

@@ -6,6 +6,7 @@
 #include <sstream>
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/drbd/drbd_config.h"
+#include "agent/types/lvm/lvm_growth.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -140,6 +141,10 @@ class LvmSetup final : public TypeSetup {
       storage.commands.push_back(
           {"lvm", "lvcreate", "--yes", "--size", fmt::format("{}m", mib), "--name", name, "--", group});
     }
+  }
+
+  Checked grow(const ResourceConfig& resource, Growth& growth) const override {
+    return resource.is("LVM-activate") ? grow_volume_group(resource.parameter("vgname"), growth) : Checked();
   }
 
   void add_resources(Recipe& recipe) const override {

@@ -34,16 +34,6 @@ std::string_view take_front(std::string_view& text, std::size_t length) {
   return front;
 }
 
-std::string take_export_path(std::string_view& line) {
-  std::string path;
-  bool in_quotes = false;
-  for (; !line.empty() && (in_quotes || (line.front() != ' ' && line.front() != '\t')); line.remove_prefix(1)) {
-    in_quotes ^= line.front() == '"';
-    if (line.front() != '"') path += line.front();
-  }
-  return in_quotes ? "" : unescaped_path(path);
-}
-
 // A client with its options, or options alone.
 struct ClientWord {
   std::string host;
@@ -231,6 +221,16 @@ class ExportParser {
 };
 
 }  // namespace
+
+std::string take_export_path(std::string_view& line) {
+  std::string path;
+  bool in_quotes = false;
+  for (; !line.empty() && (in_quotes || (line.front() != ' ' && line.front() != '\t')); line.remove_prefix(1)) {
+    in_quotes ^= line.front() == '"';
+    if (line.front() != '"') path += line.front();
+  }
+  return in_quotes ? "" : unescaped_path(path);
+}
 
 bool NfsClient::may_write() const { return last_of(options, "rw", "ro") == "rw"; }
 bool NfsClient::may_be_root() const {

@@ -40,6 +40,8 @@ std::string export_text(const NfsExport& entry);
 // Writes blanks, quotes and other special bytes as exports(5) does.
 std::string escaped_path(const std::string& path);
 std::string unescaped_path(std::string_view text);
+// Removes the path from the start of a line of `exports`. Empty if a quote is not closed.
+std::string take_export_path(std::string_view& line);
 // The clients of all exports.
 std::vector<ClientHost> client_hosts(const std::vector<NfsExport>& exports);
 

@@ -83,6 +83,15 @@ class NfsSetup final : public TypeSetup {
     add_addresses(recipe, "nfs", netns);
   }
 
+  std::vector<ShareList> share_lists(const ResourceConfig&) const override {
+    const auto path_of = [](const std::string& line) {
+      std::string_view rest = line;
+      return files::take_export_path(rest);
+    };
+    return {{.key = "export", .parameter = "exports", .name_of = path_of, .names_repeat = true},
+            client_list("clients", false)};
+  }
+
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
                          const std::vector<std::string>& addresses) const override {
     if (resource.agent != "nfs-server") return {};

@@ -67,6 +67,11 @@ class NvmeSetup final : public BlockSetup {
     keep(old.parameter("nqn"), block::parse_nvme_target(old.settings()), old.parameter("uuid"), pool);
   }
 
+  std::vector<ShareList> share_lists(const ResourceConfig& resource) const override {
+    if (!resource.is("nvme-target")) return {};
+    return lists_of(block::parse_nvme_target(resource.settings()), "namespaces", "hosts", "uuid");
+  }
+
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
                          const std::vector<std::string>& addresses) const override {
     if (resource.agent != "nvme-target" && resource.agent != "nvmet-subsystem") return {};

@@ -7,11 +7,13 @@
 #include <string_view>
 #include <vector>
 #include "agent/types/pool_config.h"
+#include "agent/types/setup/growth.h"
 #include "agent/types/setup/new_storage.h"
 #include "agent/types/setup/plan_text.h"
 #include "agent/types/setup/preparation.h"
 #include "agent/types/setup/recipe.h"
 #include "agent/types/setup/review.h"
+#include "agent/types/setup/share_list.h"
 
 namespace hapair::cli {
 
@@ -35,13 +37,15 @@ struct ClientHelp {
 // What each folder in folders.inc returns from its function FOLDER_setup().
 class TypeSetup {
  public:
-  // These five are called for every resource and pool, also those of other types.
+  // These six are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
   // Adds the steps that this node still needs.
   virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {}
   // Adds the steps that undo what was prepared for pools that no longer exist.
   virtual void clean_up(const agent::PoolList&, Steps&) const {}
   virtual void create_storage(const ResourceConfig&, NewStorage&) const {}
+  // Grows the running resource's layer. It never shrinks, and can be repeated.
+  [[nodiscard]] virtual Checked grow(const ResourceConfig&, Growth&) const { return {}; }
   virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
   // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.
@@ -50,6 +54,8 @@ class TypeSetup {
   virtual void add_service(Recipe&) const {}
   // Takes what clients know the pool by from a resource that it had before, unless the operator has given that.
   virtual void keep_identity(const ResourceConfig&, PlannedPool&) const {}
+  // Called for hapair's own resources of this service.
+  [[nodiscard]] virtual std::vector<ShareList> share_lists(const ResourceConfig&) const { return {}; }
   // Called for each resource until one has commands. There is at least one address.
   [[nodiscard]] virtual ClientHelp client_help(const ResourceConfig&, const PoolConfig&,
                                                const std::vector<std::string>& /*addresses*/) const {

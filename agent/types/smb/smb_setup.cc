@@ -1,6 +1,7 @@
 // The checks, the recipe and the client commands for SMB.
 #include <fmt/core.h>
 #include <algorithm>
+#include "agent/base/os/text.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/setup/type_setup.h"
@@ -51,6 +52,13 @@ class SmbSetup final : public TypeSetup {
                 {"workgroup", in_json(pool.option("workgroup"))},
                 {"shares", list_text(pool.option("share").empty() ? std::vector{pool.name} : pool.values("share"))}});
     if (!member) add_addresses(recipe, "smb", netns);
+  }
+
+  std::vector<ShareList> share_lists(const ResourceConfig&) const override {
+    const auto name_of = [](const std::string& entry) {
+      return std::string(trimmed(entry.substr(0, entry.find_first_of(":("))));
+    };
+    return {{.key = "share", .parameter = "shares", .name_of = name_of}, client_list("clients", true)};
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,

@@ -82,6 +82,25 @@ void create_datasets(const std::string& pool, NewStorage& storage) {
   }
 }
 
+// A disk that is offline stays so. Cache disks and spares, which are listed last, cannot be expanded.
+Checked expand_zfs_pool(const std::string& pool, Growth& growth) {
+  const std::vector<std::string> size{"zpool", "list", "-Hp", "-o", "size", "--", pool};
+  const auto old_bytes = number_from(size);
+  const auto words = words_from({"zpool", "status", "-P", "--", pool});
+  if (!old_bytes || !words) return std::unexpected(words ? old_bytes.error() : words.error());
+  for (auto word = std::ranges::find(*words, "CKSUM"); words->end() - word > 1; ++word) {
+    if ((*word == "cache" || *word == "spares") && word[1].starts_with('/')) break;
+    if (!word->starts_with('/') || word[1] != "ONLINE") continue;
+    if (const auto done = words_from({"zpool", "online", "-e", pool, *word}); !done)
+      return std::unexpected(done.error());
+  }
+  if (const auto done = words_from({"zpool", "sync", pool}); !done) return std::unexpected(done.error());
+  growth.record("The ZFS pool " + pool, *old_bytes, number_from(size).value_or(0));
+  if (agent::service_of(*growth.pool).serves_blocks)
+    growth.advice.push_back("To give space to a volume of " + pool + ", use zfs set volsize=SIZE.");
+  return {};
+}
+
 class ZfsSetup final : public TypeSetup {
  public:
   void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
@@ -105,6 +124,10 @@ class ZfsSetup final : public TypeSetup {
     storage.closing = {"zpool", "export", pool};
     create_volumes(pool, storage);
     create_datasets(pool, storage);
+  }
+
+  Checked grow(const ResourceConfig& resource, Growth& growth) const override {
+    return resource.is("ZFS") ? expand_zfs_pool(resource.parameter("pool"), growth) : Checked();
   }
 
   // On DRBD, the local disk has the pool's labels too, so the import must not search.

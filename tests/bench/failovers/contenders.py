@@ -36,6 +36,7 @@ class Contender:
         self.name = name
         self.pair = pair
         self.excused = []  # (since, until): a fault or its mending was under way
+        self.drills = []  # likewise, for either node
 
     @property
     def pool(self):
@@ -128,6 +129,7 @@ class Contender:
     def fenced_for_nothing(self):
         """How often a node lost its power that had no fault, or not the only one that had it."""
         return sum(entry["was_on"] and entry["action"] in ("off", "reboot") and
+                   not any(since <= entry["from_ns"] <= until for since, until in self.drills) and
                    (entry["node"] != self.victim or not any(since <= entry["from_ns"] <= until for since, until in self.excused))
                    for entry in self.pair.world.power.log)
 
@@ -172,6 +174,27 @@ class Hapair(Contender):
 
     def actions(self, since_ns):
         return actions_in_records(self.pair, self.pool, since_ns)
+
+
+class MeasuredHapair(Hapair):
+    """As after Getting started, whose drills have measured both BMCs."""
+
+    def __init__(self, name, options):
+        super().__init__(name, options)
+        self.measured = False
+
+    def home(self):
+        super().home()
+        for node in () if self.measured else NODES:
+            machine = self.pair.machines[node]
+            self.wait("a drill may start", lambda m=machine: m.execute("hapair", "drill", "plan", "power-off").returncode == 0)
+            began = now_ns()
+            done = machine.execute("hapair", "drill", "run", "power-off", "--yes", "demo", timeout=300)
+            self.drills.append((began, now_ns()))
+            if "drill not started" in done.stderr:
+                raise WorldError(done.stderr.strip())
+            super().home()
+        self.measured = True
 
 
 def configure_with_mailbox(node, configuration):
@@ -387,6 +410,7 @@ class Keepalived(Contender):
 
 ALL = {
     "hapair": ("hapair alone", Hapair),
+    "hapair-measured": ("hapair, measured BMCs", MeasuredHapair),
     "hapair-mailbox": ("hapair, mailbox disk", HapairWithMailbox),
     "hapair-address": ("hapair, built-in address", lambda name, options: Hapair(name, options, change=configure_with_address)),
     "hapair-ipmilan": ("hapair, fence_ipmilan", lambda name, options: Hapair(name, options, "fence_ipmilan")),

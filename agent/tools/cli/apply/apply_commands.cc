@@ -13,6 +13,12 @@ void add_apply_options(arguments::Command command, ApplyOptions& options) {
   command.add_option("--via", options.via, kViaHelp).type_name("COMMAND");
 }
 
+void add_change_options(arguments::Command command, ApplyOptions& options) {
+  add_apply_options(command, options);
+  command.add_flag("--partner-down", options.partner_down,
+                   "change only this node; the partner, which must be proven down, serves nothing until hapair apply");
+}
+
 std::vector<Ending> apply_endings() {
   return {{0, "success"},
           {1, "refused or failed, or the pair became critical"},
@@ -32,11 +38,11 @@ void add_apply(CommandLine& line) {
   const auto options = std::make_shared<ApplyOptions>();
   const auto run = [&line, options] {
     const Common& common = line.common();
-    const auto pair = contact_partner(common, options->via);
+    const auto pair = contact_pair(common, *options);
     if (!pair) return complain(common, pair.error());
     return apply_request(common, *pair, request_for(common, *pair, pair->text), *options);
   };
-  add_apply_options(
+  add_change_options(
       line.add("apply",
                {.what = "take this node's configuration to both nodes, and wait for health",
                 .example = "hapair apply --dry-run",

@@ -9,13 +9,18 @@
 namespace hapair::cli {
 
 void add_apply_options(arguments::Command command, ApplyOptions& options);
+// Also adds --partner-down.
+void add_change_options(arguments::Command command, ApplyOptions& options);
 std::vector<Ending> apply_endings();
 Exit apply_request(const Common& common, const PairContact& pair, const std::expected<ApplyRequest, Failure>& request,
                    const ApplyOptions& options);
 
 void add_apply(CommandLine& line);
 void add_join(CommandLine& line);
-// Adds `add` and `remove` to the group `hapair pool`.
+void add_share(CommandLine& line);
+void add_backup(CommandLine& line);  // and restore
+// These add `grow`, and `add` and `remove`, to the group `hapair pool`.
+void add_pool_grow(CommandLine& line, arguments::Command group);
 void add_pool_edits(CommandLine& line, arguments::Command group);
 
 }  // namespace hapair::cli

@@ -75,4 +75,14 @@ std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const
   return steps;
 }
 
+void add_outdated_hold(const std::array<NodePlan, 2>& plans, const std::string& partner, bool partner_down,
+                       std::vector<OrderedStep>& steps) {
+  const std::string& outdated = plans[kOwnNode].outdated_node;
+  if (partner_down && outdated.empty() && !steps.empty())
+    steps.insert(steps.begin(),
+                 {kOwnNode, ApplyStep::hold_partner, {"keep " + partner + " in standby until it has this file"}});
+  if (!partner_down && !outdated.empty())
+    steps.push_back({kOwnNode, ApplyStep::release_partner, {"record that " + outdated + " has this file"}});
+}
+
 }  // namespace hapair::cli

@@ -28,5 +28,8 @@ struct OrderedStep {
 // 4. The initramfs is rebuilt last, because no pool waits for it.
 // `file` is the configuration's path. `verify` asks whether new and changed pools could start.
 std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const std::string& file, bool verify);
+// A partner that is down is put in standby before anything changes. That ends once it has the file.
+void add_outdated_hold(const std::array<NodePlan, 2>& plans, const std::string& partner, bool partner_down,
+                       std::vector<OrderedStep>& steps);
 
 }  // namespace hapair::cli

@@ -42,14 +42,25 @@ void ApplyReport::show_plan(const std::vector<std::string>& notes, const std::ar
       say(fmt::format("{}. {}: {}", json_["steps"].size(), nodes_.at(step.node), what), "  ");
     }
   }
-  if (json_["steps"].empty()) say("Both nodes already run this configuration.");
+  if (json_["steps"].empty()) say("The nodes that are up already run this configuration.");
+}
+
+void ApplyReport::step_begins(const OrderedStep& step) const {
+  const std::string& node = nodes_.at(step.node);
+  if (step.step == ApplyStep::verify) say("Checking that the changed pools can start on " + node);
+  for (std::size_t number = done_; const std::string& what : step.what)
+    say(fmt::format("Step {} of {}: {}: {}", ++number, json_["steps"].size(), node, what));
+}
+
+void ApplyReport::add_note(const std::string& note) {
+  json_["notes"].push_back(note);
+  say(note);
 }
 
 void ApplyReport::step_done(const OrderedStep& step) {
   if (step.what.empty()) return;
   json_["changed"] = true;
   for (const std::size_t end = done_ + step.what.size(); done_ < end; ++done_) json_["steps"][done_]["done"] = true;
-  say(fmt::format("Done: {} of {}", done_, json_["steps"].size()));
 }
 
 ApplyOutcome ApplyReport::end_with_error(Exit exit, const std::string& error) {
@@ -70,10 +81,13 @@ ApplyOutcome ApplyReport::refuse(Exit exit, const std::vector<std::string>& prob
 ApplyOutcome ApplyReport::fail(const OrderedStep& step, const std::string& why,
                                const std::array<std::string, 2>& states) {
   json_["states"] = {{nodes_[0], states[0]}, {nodes_[1], states[1]}};
-  return end_with_error(
-      Exit::failed, fmt::format("{}: {}{}. Now {} {}, and {} {}. Correct the cause, then {}", nodes_.at(step.node),
-                                step.what.empty() ? "" : joined(step.what) + ": ", why, nodes_[0], states[0], nodes_[1],
-                                states[1], repeat_with_));
+  return fail(step, fmt::format("{}. Now {} {}, and {} {}", why, nodes_[0], states[0], nodes_[1], states[1]));
+}
+
+ApplyOutcome ApplyReport::fail(const OrderedStep& step, const std::string& why) {
+  return end_with_error(Exit::failed,
+                        fmt::format("{}: {}{}. Correct the cause, then {}", nodes_.at(step.node),
+                                    step.what.empty() ? "" : joined(step.what) + ": ", why, repeat_with_));
 }
 
 ApplyOutcome ApplyReport::finish(const std::optional<control::v1::Health>& health, const std::string& trouble) {
@@ -81,7 +95,7 @@ ApplyOutcome ApplyReport::finish(const std::optional<control::v1::Health>& healt
   if (health) json_["health"] = json_of(*health);
   if (health && !as_json_) print(health_text(*health, style_of_terminal()));
   if (trouble.empty()) return {Exit::ok, json_};
-  return end_with_error(Exit::failed, "both nodes have the configuration, but " + trouble);
+  return end_with_error(Exit::failed, "the configuration is applied, but " + trouble);
 }
 
 }  // namespace hapair::cli

@@ -17,11 +17,15 @@ class ApplyReport {
 
   void show_plan(const std::vector<std::string>& notes, const std::array<NodePlan, 2>& plans,
                  const std::vector<OrderedStep>& steps);
-  // Steps end in the order of the plan.
+  // Steps begin and end in the order of the plan.
+  void step_begins(const OrderedStep& step) const;
   void step_done(const OrderedStep& step);
+  void waiting_for(const std::string& what) const { say("Waiting for " + what); }
+  void add_note(const std::string& note);
 
   ApplyOutcome refuse(Exit exit, const std::vector<std::string>& problems);
   ApplyOutcome fail(const OrderedStep& step, const std::string& why, const std::array<std::string, 2>& states);
+  ApplyOutcome fail(const OrderedStep& step, const std::string& why);
   ApplyOutcome finish(const std::optional<control::v1::Health>& health, const std::string& trouble);
 
  private:

@@ -182,6 +182,7 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
       in_ccmd ? ccmd_differs
               : ccm::fingerprint_of_settings(*active->document) != ccm::fingerprint_of_settings(*next.document);
   plan.held = agent::held_by_apply(*status);
+  if (const auto* hold = agent::outdated_file_hold(status->health())) plan.outdated_node = hold->subject();
   if (!change.at_once.empty()) plan.activation = Activation::reload;
   if (!change.by_restart.empty() || plan.links_change || uses_another_key(*status) || !status->ccm().running())
     plan.activation = Activation::restart;

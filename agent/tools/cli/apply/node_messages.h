@@ -27,6 +27,14 @@ enum class ApplyStep : std::uint8_t {
   hold,       // disables takeover
   release,    // ends that hold
   initramfs,  // rebuilds it
+  // The rest needs 0.4.0.
+  hold_partner,     // puts the partner, which misses this change, in standby
+  release_partner,  // ends that hold
+  rescan,           // answers the size of a pool's disks
+  grow,             // answers a list of sentences
+  collect,          // answers the files for a backup
+  check_fresh,      // fails if a backup may not be restored here
+  restore,          // writes the key and the other files of a backup
 };
 
 struct NodeIdentity {
@@ -52,9 +60,12 @@ struct Delivery {
   bool replaces_server = false;      // a stopped node's key and configuration may be replaced
   bool links_change = false;         // the partner may be out of reach after a restart
   bool restore_if_rejected = false;  // this run has replaced the file
+  std::string pool;                  // to grow
+  std::uint64_t disk_bytes = 0;      // see Growth
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Delivery, node, text, mode, key_fingerprint, key, secrets, file_fingerprint,
-                                   lock_wait_s, replaces_server, links_change, restore_if_rejected)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
+                                                file_fingerprint, lock_wait_s, replaces_server, links_change,
+                                                restore_if_rejected, pool, disk_bytes)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 
@@ -78,10 +89,12 @@ struct NodePlan {
   bool links_change = false;
   bool held = false;  // by an earlier run
   bool initramfs = false;
+  std::string outdated_node;  // it has missed a change, as far as this node knows; may be empty
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodePlan, problems, warnings, preparation, writes_file, records_file, needs_key,
-                                   needs_secrets, has_state, was_applied, edited, activation, changes, removed_pools,
-                                   ignored_hold, new_mailbox_disks, changed_pools_served, links_change, held, initramfs)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodePlan, problems, warnings, preparation, writes_file, records_file,
+                                                needs_key, needs_secrets, has_state, was_applied, edited, activation,
+                                                changes, removed_pools, ignored_hold, new_mailbox_disks,
+                                                changed_pools_served, links_change, held, initramfs, outdated_node)
 
 nlohmann::json survey_to_json(const NodeSurvey& survey);
 // Throws nlohmann::json::exception for a malformed message.

@@ -10,8 +10,11 @@
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/apply/node_growth.h"
 #include "agent/tools/cli/apply/node_inspection.h"
+#include "agent/tools/cli/apply/node_secrets.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/commands/outcome.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
@@ -101,6 +104,12 @@ StepResult activate_node(const Common& common, const Delivery& delivery, const a
   return std::unexpected(outcome->reason + (restore_previous_file(common) ? "; the previous file was restored" : ""));
 }
 
+StepResult send_command(const Common& common, const control::v1::Request& request) {
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error().text);
+  return reply->command().accepted() ? StepResult() : std::unexpected(reply->command().reason());
+}
+
 // An operator's own hold is left as it is.
 StepResult set_takeover_hold(const Common& common, bool hold) {
   const OptionalStatus status = optional_status(common);
@@ -120,9 +129,29 @@ StepResult set_takeover_hold(const Common& common, bool hold) {
   } else {
     return {};
   }
-  const auto reply = ask(common, request);
-  if (!reply) return std::unexpected(reply.error().text);
-  return reply->command().accepted() ? StepResult() : std::unexpected(reply->command().reason());
+  return send_command(common, request);
+}
+
+// A standby that an operator had set remains afterwards.
+StepResult set_partner_hold(const Common& common, bool hold) {
+  const OptionalStatus status = optional_status(common);
+  if (!status) return std::unexpected(status.error());
+  const control::v1::Hold* outdated = agent::outdated_file_hold(status->health());
+  if ((outdated != nullptr) == hold) return {};
+  const std::string node = hold ? status->partner() : outdated->subject();
+  const bool by_operator =
+      hold ? std::ranges::count(status->standby(), node) > 0 : outdated->reason() == agent::kOutdatedInStandbyReason;
+  control::v1::Request request;
+  control::v1::OperationRequest& operation = *request.mutable_operation();
+  operation.set_action(hold || by_operator ? "standby-on" : "standby-off");
+  operation.set_node(node);
+  if (hold)
+    operation.set_reason(std::string(by_operator ? agent::kOutdatedInStandbyReason : agent::kOutdatedFileReason));
+  if (auto sent = send_command(common, request); !sent || !hold) return sent;
+  const auto stored = poll_until(common, [](const control::v1::StatusReply& now) {
+    return now.standby_stored() ? Judgement({true, ""}) : std::nullopt;
+  });
+  return stored && stored->succeeded ? StepResult() : std::unexpected("the hold was not stored; see hapair health");
 }
 
 StepResult initialize_mailboxes(const Common& common, const agent::AgentConfig& config) {
@@ -154,6 +183,16 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
       return set_takeover_hold(common, step == ApplyStep::hold);
     case ApplyStep::initramfs:
       return rebuild_initramfs(config);
+    case ApplyStep::hold_partner:
+    case ApplyStep::release_partner:
+      return set_partner_hold(common, step == ApplyStep::hold_partner);
+    case ApplyStep::check_fresh:
+      return check_restorable(common, delivery, config);
+    case ApplyStep::restore:
+      return restore_secrets(common, delivery, config);
+    case ApplyStep::rescan:
+    case ApplyStep::grow:
+    case ApplyStep::collect:
     case ApplyStep::identify:
     case ApplyStep::survey:
     case ApplyStep::plan:
@@ -185,9 +224,16 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
     survey.bmc = own_bmc_address();
     return survey_to_json(survey);
   }
+  const auto as_json = [](const auto& answer) -> std::expected<nlohmann::json, std::string> {
+    if (!answer) return std::unexpected(answer.error());
+    return nlohmann::json(*answer);
+  };
+  if (step == ApplyStep::rescan) return as_json(rescan_pool(common, delivery.pool));
+  if (step == ApplyStep::grow) return as_json(grow_pool(common, delivery));
   const StagedConfig staged(delivery.text, delivery.node, common.config);
   if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
   if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
+  if (step == ApplyStep::collect) return as_json(collect_secrets(*staged.config()));
   const StepResult done = change_node(common, step, delivery, *staged.config());
   if (!done) return std::unexpected(staged.shown({done.error()}).front());
   return nlohmann::json();

@@ -8,7 +8,7 @@
 
 namespace hapair::cli {
 
-// The answer is null for a step that changes something. The caller holds the lock for those.
+// The caller holds the lock for a step that changes something.
 std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyStep step, const Delivery& delivery);
 
 // `hapair apply-step`: reads one request from standard input, and prints the answer.

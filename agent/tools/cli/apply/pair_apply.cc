@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
 #include <utility>
 #include "agent/tools/cli/apply/apply_order.h"
 #include "agent/tools/cli/apply/apply_report.h"
@@ -37,11 +38,15 @@ class PairApply {
     if (const auto problems = plan_both(); !problems.empty()) return report_.refuse(Exit::configuration, problems);
     if (const std::string conflict = find_conflict(); !conflict.empty())
       return report_.refuse(Exit::failed, {conflict});
-    const std::vector<OrderedStep> steps = order_steps(plans_, common_.config, !options_.force);
+    std::vector<OrderedStep> steps = order_steps(plans_, common_.config, !options_.force);
+    if (steps.empty() && !request_.error_if_unchanged.empty())
+      return report_.refuse(Exit::failed, {request_.error_if_unchanged});
+    add_outdated_hold(plans_, nodes_[kPartnerNode].name(), options_.partner_down, steps);
     report_.show_plan(request_.notes, plans_, steps);
     if (options_.dry_run) return report_.finish(std::nullopt, {});
     const OptionalStatus before = optional_status(common_);
     for (const OrderedStep& step : steps) {
+      report_.step_begins(step);
       if (const auto done = take(step); !done) return report_.fail(step, done.error(), node_states());
       report_.step_done(step);
     }
@@ -49,9 +54,11 @@ class PairApply {
     const std::string copy = partner_file_of(common_, pair_.config);
     std::rename(copy.c_str(), (copy + "~").c_str());
     const bool activated = std::ranges::count(steps, ApplyStep::activate, &OrderedStep::step) > 0;
-    const OptionalStatus after = activated ? wait_until_settled(common_) : optional_status(common_);
+    const OptionalStatus after = activated ? wait_until_settled(common_, options_.partner_down,
+                                                                std::bind_front(&ApplyReport::waiting_for, &report_))
+                                           : optional_status(common_);
     return report_.finish(after ? std::optional(after->health()) : std::nullopt,
-                          activated ? new_trouble(before, after) : "");
+                          activated ? new_trouble(before, after, options_.partner_down) : "");
   }
 
  private:
@@ -64,10 +71,12 @@ class PairApply {
     const std::string& key_file = own.config()->pair.key_file;
     if (const auto keys = ccm::load_keys(key_file); !keys) return {keys.error()};
     struct stat file{};
-    ::stat(common_.config.c_str(), &file);
-    const bool new_password = has_password(request_.text) && !has_password(pair_.text);
+    if (::stat(common_.config.c_str(), &file) != 0) file.st_mode = 0644;
+    const bool new_password =
+        has_password(request_.text) && (pair_.own.file_fingerprint.empty() || !has_password(pair_.text));
     std::vector<std::string> problems;
     for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+      if (node == kPartnerNode && options_.partner_down) break;
       Delivery& delivery = deliveries_.at(node);
       delivery.node = nodes_.at(node).name();
       delivery.text = request_.text;
@@ -104,7 +113,11 @@ class PairApply {
     const std::string& partner = nodes_[kPartnerNode].name();
     if (theirs.needs_key && theirs.activation == Activation::start && own.has_state && !request_.replaces_server)
       return partner + " lacks the key, so it seems to be a new server; run: hapair join";
+    if (options_.partner_down && (own.links_change || own.held))
+      return "the links cannot change while " + partner + " is down, because it could not rejoin";
     if (options_.force || request_.replaces_server) return {};
+    if (std::ranges::count(plans_, nodes_[kOwnNode].name(), &NodePlan::outdated_node) > 0)
+      return "this node has missed a change of the configuration; run on " + partner + ": hapair apply";
     for (const NodePlan& plan : plans_) {
       if (!plan.ignored_hold.empty()) return plan.ignored_hold + "; end that hold, or add --force";
     }
@@ -144,6 +157,7 @@ class PairApply {
     const PairNode& node = nodes_.at(step.node);
     delivery.links_change =
         std::ranges::any_of(plans_, [](const NodePlan& plan) { return plan.links_change || plan.held; });
+    if (step.step == ApplyStep::release) report_.waiting_for("the nodes to connect");
     if (step.step == ApplyStep::release && !wait_until_connected(common_))
       return std::unexpected(
           "the nodes do not connect, so takeover stays disabled; check the links with hapair rails test");
@@ -158,14 +172,17 @@ class PairApply {
     const bool first = !activated_.at(1 - step.node) && plans_.at(1 - step.node).activation != Activation::none;
     activated_.at(step.node) = true;
     // A reload can restart hapaird. Let it return before the other one does the same.
-    if (first && !delivery.links_change && plans_.at(1 - step.node).activation != Activation::start)
+    if (first && !delivery.links_change && plans_.at(1 - step.node).activation != Activation::start) {
+      report_.waiting_for("the nodes to connect");
       wait_until_connected(common_, std::chrono::seconds(20));
+    }
     return {};
   }
 
   [[nodiscard]] std::array<std::string, 2> node_states() const {
     std::array<std::string, 2> states;
     for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+      if (node == kPartnerNode && options_.partner_down) return {states[kOwnNode], "is down"};
       const auto now = nodes_.at(node).plan(deliveries_.at(node));
       states.at(node) = !now                                   ? "does not answer; its daemons were not stopped"
                         : now->activation == Activation::start ? "does not run hapaird"
@@ -190,27 +207,51 @@ class PairApply {
   std::string key_file_;
 };
 
-}  // namespace
+std::unexpected<Failure> unchanged(Exit exit, const std::string& why) {
+  return std::unexpected(Failure{exit, why + ". " + kNothingChanged});
+}
 
-std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via) {
-  const auto refuse = [](Exit exit, const std::string& why) {
-    return std::unexpected(Failure{exit, why + ". " + kNothingChanged});
-  };
+std::expected<PairContact, Failure> own_contact(const Common& common, const std::string& via) {
   const auto own = PairNode(common, "").identify();
   const auto text = read_file(common.config, ccm::kMaxConfigBytes);
   if (!text)
-    return refuse(
+    return unchanged(
         Exit::configuration,
         text.error() + "; run hapair init for a new pair, or hapair join on the other node of an existing one");
   auto config = agent::load_agent_config(common.config);
-  if (!config) return refuse(Exit::configuration, joined(config.error().lines(), "\n"));
-  if (!own || parse_config_text(*text).is_discarded()) return refuse(Exit::failed, common.config + " cannot be read");
-  if (const std::string wrong = describes_partner(*config); !wrong.empty()) return refuse(Exit::configuration, wrong);
+  if (!config) return unchanged(Exit::configuration, joined(config.error().lines(), "\n"));
+  if (!own || parse_config_text(*text).is_discarded())
+    return unchanged(Exit::failed, common.config + " cannot be read");
+  if (const std::string wrong = describes_partner(*config); !wrong.empty())
+    return unchanged(Exit::configuration, wrong);
   const std::string name = config->pair.partner.text();
-  PairNode partner(common, name, PartnerShell(common, via, name));
-  auto theirs = partner.identify();
-  if (!theirs) return refuse(Exit::failed, name + ": " + theirs.error());
-  return PairContact{std::move(*config), *text, *own, std::move(partner), std::move(*theirs)};
+  return PairContact{std::move(*config), *text, *own, PairNode(common, name, PartnerShell(common, via, name)), {}};
+}
+
+}  // namespace
+
+std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via) {
+  auto pair = own_contact(common, via);
+  if (!pair) return pair;
+  auto theirs = pair->partner.identify();
+  if (!theirs) return unchanged(Exit::failed, pair->partner.name() + ": " + theirs.error());
+  pair->theirs = std::move(*theirs);
+  return pair;
+}
+
+// A partner that is only cut off could still take over with its old file.
+std::expected<PairContact, Failure> contact_pair(const Common& common, const ApplyOptions& options) {
+  if (!options.partner_down) return contact_partner(common, options.via);
+  auto pair = own_contact(common, options.via);
+  if (!pair) return pair;
+  if (!pair->config.shared_file)
+    return unchanged(Exit::failed, "--partner-down needs one file for both nodes, which hapair apply makes");
+  const OptionalStatus status = optional_status(common);
+  if (!status) return unchanged(Exit::failed, status.error());
+  if (status->partner_status().known_down()) return pair;
+  return unchanged(Exit::failed, fmt::format("{0} is {1}, and not proven to be down. If it runs, leave out "
+                                             "--partner-down; if it has no power, first run: hapair confirm-down {0}",
+                                             status->partner(), status->partner_status().verdict()));
 }
 
 std::string partner_file_of(const Common& common, const agent::AgentConfig& config) {

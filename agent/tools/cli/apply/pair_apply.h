@@ -14,6 +14,7 @@ struct ApplyOptions {
   std::string via;
   bool dry_run = false;
   bool force = false;
+  bool partner_down = false;
 };
 
 // This node's configuration, and a partner that has answered.
@@ -25,6 +26,8 @@ struct PairContact {
   NodeIdentity theirs;
 };
 std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via);
+// With `partner_down`, this demands proof of that instead, and `theirs` is empty.
+std::expected<PairContact, Failure> contact_pair(const Common& common, const ApplyOptions& options);
 
 struct ApplyRequest {
   std::string text;                  // a file that describes both nodes
@@ -32,6 +35,7 @@ struct ApplyRequest {
   std::string removed_pool{};        // named by the operator
   bool replaces_server = false;
   std::string repeat_with = "repeat the command";
+  std::string error_if_unchanged{};  // set if it is a mistake that both nodes have this file already
 };
 // The file that hapair init wrote for the partner.
 std::string partner_file_of(const Common& common, const agent::AgentConfig& config);

@@ -28,7 +28,8 @@ std::string why_partner_is_down(const Common& common) {
                     verdict == Verdict::rebooted;
   for (const auto& finding : status->health().findings()) {
     if (down && finding.check() == "partner" && !finding.effect().empty())
-      return "no answer, because " + finding.text() + "; " + finding.next_step();
+      return "no answer, because " + finding.text() + "; " + finding.next_step() +
+             (status->partner_status().known_down() ? ". To change this node alone, see --partner-down" : "");
   }
   return {};
 }
@@ -65,6 +66,10 @@ std::expected<NodeSurvey, std::string> PairNode::survey() const {
 
 std::expected<NodePlan, std::string> PairNode::plan(const Delivery& delivery) const {
   return read_answer(call(ApplyStep::plan, delivery), answer_from_json<NodePlan>);
+}
+
+std::expected<Backup::Files, std::string> PairNode::secrets(const Delivery& delivery) const {
+  return read_answer(call(ApplyStep::collect, delivery), answer_from_json<Backup::Files>);
 }
 
 std::expected<void, std::string> PairNode::change(ApplyStep step, const Delivery& delivery) const {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include "agent/tools/cli/apply/backup_file.h"
 #include "agent/tools/cli/apply/node_messages.h"
 #include "agent/tools/cli/apply/partner_shell.h"
 
@@ -20,10 +21,10 @@ class PairNode {
   [[nodiscard]] std::expected<NodeSurvey, std::string> survey() const;
   [[nodiscard]] std::expected<NodePlan, std::string> plan(const Delivery& delivery) const;
   [[nodiscard]] std::expected<void, std::string> change(ApplyStep step, const Delivery& delivery) const;
-
- private:
+  [[nodiscard]] std::expected<Backup::Files, std::string> secrets(const Delivery& delivery) const;
   [[nodiscard]] std::expected<nlohmann::json, std::string> call(ApplyStep step, const Delivery& delivery) const;
 
+ private:
   Common common_;
   std::string name_;
   std::optional<PartnerShell> shell_;

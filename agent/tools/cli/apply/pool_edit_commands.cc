@@ -26,7 +26,7 @@ TextPath pool_path(const agent::AgentConfig& config, const std::string& name) {
 }
 
 Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
-  const auto pair = contact_partner(common, options.apply.via);
+  const auto pair = contact_pair(common, options.apply);
   if (!pair) return complain(common, pair.error());
   PairPlan plan;
   plan.pair = pair->own.pair;
@@ -82,7 +82,7 @@ bool is_known_pool(const Common& common, const PairContact& pair, const std::str
 }
 
 Exit remove_pool_from_pair(const Common& common, const PoolEditOptions& options) {
-  const auto pair = contact_partner(common, options.apply.via);
+  const auto pair = contact_pair(common, options.apply);
   if (!pair) return complain(common, pair.error());
   if (!is_known_pool(common, *pair, options.pool))
     return complain(common, {Exit::failed, "there is no pool " + options.pool + "; see hapair pool list"});
@@ -115,7 +115,7 @@ void add_pool_edits(CommandLine& line, arguments::Command group) {
   add.add_option("--without", options->without, "do not reserve the pool's disks")
       .type_name("reservations")
       .one_of({"reservations"});
-  add_apply_options(add, options->apply);
+  add_change_options(add, options->apply);
   arguments::Command remove = line.add(
       "remove",
       {.what = "stop a pool and remove it from both nodes; its data is kept",
@@ -123,7 +123,7 @@ void add_pool_edits(CommandLine& line, arguments::Command group) {
        .endings = apply_endings()},
       [&line, options] { return remove_pool_from_pair(line.common(), *options); }, group);
   remove.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
-  add_apply_options(remove, options->apply);
+  add_change_options(remove, options->apply);
 }
 
 }  // namespace hapair::cli

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 #include <algorithm>
+#include <set>
 #include <utility>
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/health_level.h"
@@ -18,10 +19,19 @@ bool is_connected(const OptionalStatus& status) {
   return status && status->partner_status().verdict() == heartbeat::Verdict::alive;
 }
 
-bool is_in_motion(const OptionalStatus& status) {
-  return !is_connected(status) || std::ranges::any_of(status->health().findings(), [](const auto& finding) {
-    return finding.next_step().starts_with("wait");
-  });
+// Empty if nothing is in motion.
+std::string awaited_in(const OptionalStatus& status, bool alone) {
+  if (!status) return "hapaird to answer";
+  if (!alone && !is_connected(status)) return "the nodes to connect";
+  for (const auto& finding : status->health().findings()) {
+    if (finding.next_step().starts_with("wait") && (!alone || finding.check() != "partner"))
+      return "this to end: " + finding.text();
+  }
+  return {};
+}
+
+bool has_unknown_pool(const control::v1::StatusReply& status) {
+  return std::ranges::any_of(status.pools(), &control::v1::PoolStatus::may_run_on_partner);
 }
 
 // A new pool or a new server has no copy until the operator creates one, as the findings say.
@@ -41,20 +51,28 @@ bool wait_until_connected(const Common& common, Duration limit) {
   return false;
 }
 
-OptionalStatus wait_until_settled(const Common& common) {
+OptionalStatus wait_until_settled(const Common& common, bool alone,
+                                  const std::function<void(const std::string&)>& waiting) {
   constexpr Duration kLongest = std::chrono::minutes(3);
   constexpr Duration kSteady = std::chrono::seconds(10);
   constexpr Duration kSteadyIfOk = std::chrono::seconds(1);
   const SystemClock clock;
   std::string seen;
+  std::set<std::string> told{""};
   Instant since = clock.now();
+  // A restarted hapaird first listens for its partner for 30 s.
+  const Instant proof_due = since + std::chrono::seconds(45);
   for (const Instant end = since + kLongest;; ::usleep(kSettlingPollUs)) {
     OptionalStatus status = optional_status(common);
     std::string findings = status ? status->health().level() : "";
     if (status) {
       for (const auto& finding : status->health().findings()) findings += finding.text();
     }
-    if (std::exchange(seen, findings) != findings || is_in_motion(status)) since = clock.now();
+    std::string awaited = awaited_in(status, alone);
+    if (awaited.empty() && alone && clock.now() < proof_due && has_unknown_pool(*status))
+      awaited = "a fence device to show again that the partner is off";
+    if (told.insert(awaited).second) waiting(awaited);
+    if (std::exchange(seen, findings) != findings || !awaited.empty()) since = clock.now();
     const bool ok = status && (status->health().level() == agent::HealthLevel::ok || status->health().planned());
     if (clock.now() > end || clock.now() - since > (ok ? kSteadyIfOk : kSteady)) return status;
   }
@@ -76,13 +94,15 @@ std::string obstacle_to_restart(const OptionalStatus& status) {
   return {};
 }
 
-std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after) {
+std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after, bool alone) {
   if (!after) return after.error();
   for (const auto& finding : after->health().findings()) {
     if (finding.level() != agent::HealthLevel::critical || finding.planned() || awaits_copy(*after, finding.pool()))
       continue;
-    const bool old = is_connected(before) && std::ranges::count(before->health().findings(), finding.text(),
-                                                                &control::v1::HealthFinding::text) > 0;
+    if (alone && finding.pool().empty()) continue;
+    const bool old =
+        (is_connected(before) || (alone && before)) &&
+        std::ranges::count(before->health().findings(), finding.text(), &control::v1::HealthFinding::text) > 0;
     if (!old) return finding.text();
   }
   return {};

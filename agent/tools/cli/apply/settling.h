@@ -1,6 +1,7 @@
 // Waits for the pair after a change, and judges the result.
 #pragma once
 
+#include <functional>
 #include <string>
 #include "agent/tools/client/contact.h"
 
@@ -9,9 +10,11 @@ namespace hapair::cli {
 // Returns false if this node's hapaird does not see its partner alive in time.
 bool wait_until_connected(const Common& common, Duration limit = std::chrono::seconds(60));
 // Waits until the health is ok, or has stopped changing. Returns the last status.
-OptionalStatus wait_until_settled(const Common& common);
+// With `alone`, the partner is known to be down. `waiting` is told each new thing that it waits for.
+OptionalStatus wait_until_settled(const Common& common, bool alone,
+                                  const std::function<void(const std::string&)>& waiting);
 // Empty unless the pair is critical, for a reason that is neither a hold nor as old as `before`.
-std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after);
+std::string new_trouble(const OptionalStatus& before, const OptionalStatus& after, bool alone);
 // A critical finding that a restart of the daemons could make worse, and that no new file repairs. Empty if there is
 // none.
 std::string obstacle_to_restart(const OptionalStatus& status);

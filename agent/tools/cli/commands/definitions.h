@@ -17,6 +17,7 @@ void add_init(CommandLine& line);
 void add_prepare(CommandLine& line);
 void add_health(CommandLine& line);
 void add_pool(CommandLine& line);
+void add_pair(CommandLine& line);
 void add_standby(CommandLine& line);
 void add_resource(CommandLine& line);
 void add_report(CommandLine& line);

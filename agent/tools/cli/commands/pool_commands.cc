@@ -71,10 +71,11 @@ void add_wait(arguments::Command command, OperationOptions& options) {
 void add_pool(CommandLine& line) {
   const auto given = std::make_shared<OperationOptions>();
   const arguments::Command group =
-      line.add_group("pool", {.what = "show, add, remove, stop, start or pin the pools, from either node",
+      line.add_group("pool", {.what = "show, add, grow, remove, stop, start or pin the pools, from either node",
                               .example = "hapair pool stop pool-a --wait"});
   add_pool_views(line, group);
   add_pool_edits(line, group);
+  add_pool_grow(line, group);
   add_pool_tools(line, group);
   const auto add = [&](const std::string& name, Help help, std::function<Exit()> run) {
     arguments::Command command = line.add(name, std::move(help), std::move(run), group);

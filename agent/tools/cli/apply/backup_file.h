@@ -1,0 +1,32 @@
+// The file that `hapair backup` writes. Pure.
+//
+//   8 bytes  "HAPBACKP"
+//   4 bytes  the version, 1
+//   4 bytes  the length of the content
+//   4 bytes  its CRC-32C
+//   the content, a CBOR map with the members of Backup
+#pragma once
+
+#include <cstddef>
+#include <expected>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace hapair::cli {
+
+inline constexpr std::size_t kMaxBackupBytes = std::size_t{16} << 20U;
+
+struct Backup {
+  using Files = std::map<std::string, std::string>;  // the contents by path
+
+  std::string configuration;             // describes both nodes
+  std::map<std::string, Files> nodes{};  // by node: its key, and the other files that the configuration names
+
+  bool operator==(const Backup&) const = default;
+};
+
+std::string encode_backup(const Backup& backup);
+std::expected<Backup, std::string> decode_backup(std::string_view bytes);
+
+}  // namespace hapair::cli

@@ -1,0 +1,102 @@
+// `hapair pool grow`.
+#include <fmt/core.h>
+#include <algorithm>
+#include <memory>
+#include "agent/base/os/text.h"
+#include "agent/core/model/copy_state.h"
+#include "agent/core/model/transitions.h"
+#include "agent/tools/cli/apply/apply_commands.h"
+#include "agent/tools/cli/apply/apply_report.h"
+#include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/commands/goals.h"
+#include "agent/tools/render/answer.h"
+#include "ccm/base/enum_text.h"
+
+namespace hapair::cli {
+namespace {
+
+struct GrowOptions {
+  ApplyOptions apply;
+  std::string pool;
+};
+
+std::expected<control::v1::PoolStatus, std::string> pool_to_grow(const Common& common, const std::string& name) {
+  const OptionalStatus status = optional_status(common);
+  if (!status) return std::unexpected(status.error());
+  const control::v1::PoolStatus* pool = pool_named(*status, name);
+  if (pool == nullptr) return std::unexpected("there is no pool " + name + "; see hapair pool list");
+  if (pool->state() != agent::PoolState::serving && pool->partner_state() != agent::PoolState::serving)
+    return std::unexpected(name + " grows only while it is served; see hapair status");
+  if (pool->configuration_differs())
+    return std::unexpected("the nodes configure " + name + " differently; see hapair health");
+  return *pool;
+}
+
+// A layer that is larger than one node's disks could not be used there.
+std::string size_problem(const std::array<PairNode, 2>& nodes, const std::array<std::uint64_t, 2>& bytes) {
+  if (bytes[0] == bytes[1]) return {};
+  return fmt::format("the disks have {} bytes on {}, but {} on {}", bytes[0], nodes[0].name(), bytes[1],
+                     nodes[1].name());
+}
+
+ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const GrowOptions& options) {
+  const std::array nodes{PairNode(common, pair.config.pair.node.text()), pair.partner};
+  ApplyReport report(common, {nodes[0].name(), nodes[1].name()}, options.apply.dry_run, "repeat the command");
+  const auto lock = options.apply.dry_run ? Fd() : lock_configuration(common, std::chrono::seconds(20));
+  const auto pool = lock ? pool_to_grow(common, options.pool) : std::unexpected(lock.error());
+  if (!pool) return report.refuse(Exit::failed, {pool.error()});
+  const std::size_t owner = pool->state() == agent::PoolState::serving ? kOwnNode : kPartnerNode;
+  const std::vector<OrderedStep> steps{
+      {kOwnNode, ApplyStep::rescan, {"read the size of the disks"}},
+      {kPartnerNode, ApplyStep::rescan, {"read the size of the disks"}},
+      {owner, ApplyStep::grow, {"grow each layer of " + options.pool}},
+      {1 - owner, ApplyStep::rescan, {"read the partitions again"}},
+  };
+  report.show_plan({}, {}, steps);
+  if (options.apply.dry_run) return report.finish(std::nullopt, {});
+  Delivery delivery;
+  delivery.pool = options.pool;
+  delivery.lock_wait_s = 30;
+  std::array<std::uint64_t, 2> bytes{};
+  for (const OrderedStep& step : steps) {
+    report.step_begins(step);
+    const bool grows = step.step == ApplyStep::grow;
+    if (const std::string problem = size_problem(nodes, bytes); grows && !pool->has_replication() && !problem.empty())
+      return report.fail(step, problem);
+    delivery.disk_bytes = std::min(bytes[0], bytes[1]);
+    const auto answer = nodes.at(step.node).call(step.step, delivery);
+    if (!answer) return report.fail(step, answer.error());
+    if (answer->is_number_unsigned()) bytes.at(step.node) = answer->get<std::uint64_t>();
+    for (const nlohmann::json& line : answer->is_array() ? *answer : nlohmann::json::array())
+      report.add_note(line.is_string() ? line.get<std::string>() : "");
+    report.step_done(step);
+  }
+  report.add_note(fmt::format("The disks of {} have {} on {}, and {} on {}.", options.pool, bytes_text(bytes[0]),
+                              nodes[0].name(), bytes_text(bytes[1]), nodes[1].name()));
+  return report.finish(std::nullopt, {});
+}
+
+}  // namespace
+
+void add_pool_grow(CommandLine& line, arguments::Command group) {
+  const auto options = std::make_shared<GrowOptions>();
+  const auto run = [&line, options] {
+    const auto pair = contact_partner(line.common(), options->apply.via);
+    if (!pair) return complain(line.common(), pair.error());
+    const ApplyOutcome outcome = grow_on_pair(line.common(), *pair, *options);
+    if (line.common().json) print_json(outcome.json);
+    return outcome.exit;
+  };
+  arguments::Command grow =
+      line.add("grow",
+               {.what = "let a pool use the new space of its enlarged disks",
+                .example = "hapair pool grow pool-a",
+                .endings = apply_endings(),
+                .notes = "It grows DRBD, LVM, ZFS and the file system while clients use them, and never shrinks."},
+               run, group);
+  grow.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  grow.add_flag("--dry-run", options->apply.dry_run, "print the plan and change nothing");
+  grow.add_option("--via", options->apply.via, kViaHelp).type_name("COMMAND");
+}
+
+}  // namespace hapair::cli

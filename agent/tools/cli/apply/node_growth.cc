@@ -1,0 +1,86 @@
+#include "agent/tools/cli/apply/node_growth.h"
+
+#include <algorithm>
+#include "agent/core/model/transitions.h"
+#include "agent/storage/member_search.h"
+#include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/commands/goals.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/reservation/disk_refresh.h"
+#include "agent/types/setup/type_setup.h"
+#include "ccm/base/enum_text.h"
+
+namespace hapair::cli {
+namespace {
+
+std::expected<PoolConfig, std::string> running_pool(const Common& common, const std::string& name) {
+  const auto config = active_config(common, "hapaird");
+  for (const PoolConfig& pool : config ? config->pools : agent::PoolList()) {
+    if (pool.name.view() == name) return pool;
+  }
+  return std::unexpected("hapaird does not run with the pool " + name);
+}
+
+agent::Members disk_at(const std::string& path) {
+  const auto device = agent::BlockDevice::at(path);
+  return device ? agent::Members{{*device}} : agent::Members{{}, path + " is not a disk"};
+}
+
+// In the order of the configuration. Only the lowest layer is on both nodes.
+std::vector<agent::Members> lowest_disks(const PoolConfig& pool) {
+  using Kind = agent::Need::Kind;
+  constexpr Duration kSearchLimit = std::chrono::seconds(60);
+  if (const auto drbd = agent::drbd_of(pool)) {
+    if (!drbd->disk.empty()) return {disk_at(drbd->disk)};
+    const auto disk = words_from({"drbdadm", "sh-ll-dev", drbd->resource});
+    return {disk ? disk_at(joined(*disk)) : agent::Members{{}, disk.error()}};
+  }
+  std::vector<agent::Members> disks;
+  for (const agent::Need& need : agent::needs_of(pool)) {
+    if (need.kind == Kind::disk || need.kind == Kind::redundant_disk) disks.push_back(disk_at(need.name));
+    if (need.kind == Kind::volume_group) disks.push_back(agent::members_of_volume_group(need.name, kSearchLimit));
+    if (need.kind == Kind::zfs_pool)
+      disks.push_back(agent::members_of_zfs_pool(need.name, kSearchLimit, agent::DiskScope::all));
+    if (need.kind == Kind::md_array) disks.push_back({{}, "grow the array " + need.name + " with mdadm instead"});
+  }
+  return disks;
+}
+
+}  // namespace
+
+std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, const std::string& pool) {
+  const auto config = running_pool(common, pool);
+  if (!config) return std::unexpected(config.error());
+  std::vector<agent::BlockDevice> seen;
+  std::uint64_t bytes = 0;
+  for (const agent::Members& members : lowest_disks(*config)) {
+    if (!members.gap.empty()) return std::unexpected(members.gap);
+    for (const agent::BlockDevice& disk : members.devices) {
+      if (std::ranges::count(seen, disk) > 0) continue;
+      if (std::string problem = agent::follow_growth(disk); !problem.empty()) return std::unexpected(problem);
+      seen.push_back(disk);
+      bytes += device_bytes(disk.display_name());
+    }
+  }
+  return bytes;
+}
+
+std::expected<std::vector<std::string>, std::string> grow_pool(const Common& common, const Delivery& delivery) {
+  const auto pool = running_pool(common, delivery.pool);
+  if (!pool) return std::unexpected(pool.error());
+  Growth growth{.pool = &*pool, .disk_bytes = delivery.disk_bytes};
+  for (const TypeSetup* setup : type_setups()) {
+    for (const ResourceConfig& resource : pool->resources) {
+      const OptionalStatus status = optional_status(common);
+      const auto* state = status ? pool_named(*status, delivery.pool) : nullptr;
+      if (state == nullptr || state->state() != agent::PoolState::serving)
+        return std::unexpected("it is no longer served there");
+      if (const Checked done = setup->grow(resource, growth); !done) return std::unexpected(done.error());
+    }
+  }
+  if (growth.grown.empty()) growth.grown.emplace_back("No volume or file system had to grow.");
+  growth.grown.insert(growth.grown.end(), growth.advice.begin(), growth.advice.end());
+  return growth.grown;
+}
+
+}  // namespace hapair::cli

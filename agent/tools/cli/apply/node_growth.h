@@ -1,0 +1,17 @@
+// The steps of `hapair pool grow` on this node.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include "agent/tools/cli/apply/node_messages.h"
+#include "agent/tools/client/contact.h"
+
+namespace hapair::cli {
+
+// Makes the kernel see the present size of the pool's disks, and returns their sum in bytes.
+std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, const std::string& pool);
+// Grows each layer, from the disks upward. Returns the sentences for the operator.
+std::expected<std::vector<std::string>, std::string> grow_pool(const Common& common, const Delivery& delivery);
+
+}  // namespace hapair::cli

@@ -1,0 +1,26 @@
+// A list of a service that `hapair share` edits, such as its exports or its clients.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace hapair::cli {
+
+struct ShareList {
+  using TextFunction = std::function<std::string(const std::string&)>;
+
+  std::string_view key;  // as in a planned pool
+  std::string_view parameter;
+  TextFunction name_of;         // the part of an entry that identifies it
+  bool has_words = false;       // its entries are words; otherwise they are lines
+  bool names_repeat = false;    // several entries may have one name
+  bool open_if_empty = false;   // it admits every host if it is empty or "*"
+  std::string_view no_entry{};  // the word that stands for an empty list
+  TextFunction entry_for{};     // set if the operator gives only a name, from which this makes the entry
+};
+
+// Hosts, each with optional options in parentheses.
+ShareList client_list(std::string_view parameter, bool open_if_empty);
+
+}  // namespace hapair::cli

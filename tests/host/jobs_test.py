@@ -1,0 +1,224 @@
+"""pair stop, share, pool grow, --partner-down, backup and restore, on two servers under systemd.
+
+usage: jobs_test.py BUILD_FOLDER [TEST...]"""
+
+import itertools
+import json
+import os
+import re
+import sys
+import uuid
+
+import apply_test
+from apply_test import FILE, Servers
+from fresh_servers import NUMBERS, PASSWORD, SOURCE, other, wait_until
+
+AFTER_BOOT_S = 150
+
+
+class Jobs(Servers):
+    def local(self, node, *words, status=0):
+        done = self.pair.run(node, "hapair", *words)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done
+
+    def set_power(self, node, state):
+        (self.pair.folder / f"bmc-{self.pair.servers[node].bmc}").write_text(state + "\n")
+
+    def power_off(self, node):
+        """For a node that has nothing mounted."""
+        self.set_power(node, "off")
+        self.pair.shell(node, """systemctl kill --signal=SIGSTOP hapaird ccmd; ip rule add to 10.88.0.0/16 blackhole
+            systemctl stop --no-block hapaird ccmd; systemctl kill --signal=SIGKILL hapaird ccmd || true
+            systemctl stop hapaird ccmd""")
+
+    def power_on(self, node):
+        self.set_power(node, "on")
+        self.pair.shell(node, f"""echo {uuid.uuid4()} >/run/boot_id; rm -rf /run/hapair/*
+            ip rule del to 10.88.0.0/16 blackhole; systemctl start ccmd hapaird""")
+
+    def wait_pools(self, node, expected, patience_s=60):
+        wait_until(lambda: self.pools(node) == expected, f"the pools are {expected}", self.details, patience_s)
+
+    def next_steps(self, node):
+        return {finding["next_step"] for finding in self.pair.ask(node, "health").get("findings", [])}
+
+
+class WholePair(Jobs):
+    def test_service_resumes_after_a_boot_in_either_order(self):
+        self.set_up_pair()
+        for name, number in (("pool-b", 101), ("pool-c", 102)):
+            self.hapair("alpha", "pool", "add", self.pool(name, "beta", number))
+        self.local("beta", "pool", "stop", "pool-c", "--wait")
+        served = {"pool-a": ("alpha", "serving"), "pool-b": ("beta", "serving"), "pool-c": ("", "stopped")}
+        self.assertEqual(self.pair.ask("beta", "pair", "stop", "--dry-run")["pools"], ["pool-a", "pool-b"])
+        self.assertEqual(self.pools("alpha"), served)
+        for _ in range(2):
+            self.assertIn("after a boot.", self.local("beta", "pair", "stop").stdout)
+        self.local("alpha", "pair", "start")
+        self.wait_pools("beta", served)
+        for first in NUMBERS:
+            self.local(first, "pair", "stop")
+            self.power_off(first)
+            self.pair.shell(other(first), "sleep 6")  # longer than takeover.silence_ms
+            self.power_off(other(first))
+            self.power_on(first)
+            self.power_on(other(first))
+            self.wait_pools(first, served, AFTER_BOOT_S)
+        self.assertEqual((self.stops("alpha", "pool-b"), self.stops("beta", "pool-a")), ([], []))
+
+    def test_a_ups_stops_the_pair_and_one_node_returns(self):
+        self.set_up_pair("alpha", home="beta")
+        command = re.search(r"SHUTDOWNCMD .*", (SOURCE / "docs/operations.md").read_text())[0]
+        self.pair.shell("alpha", f"""mkdir -m 700 /run/ups; cd /run/ups
+            echo 'ups.status: OL' >state.dev
+            printf '[ups]\\ndriver = dummy-ups\\nport = state.dev\\n' >ups.conf
+            echo 'LISTEN 127.0.0.1' >upsd.conf
+            printf '[monitor]\\npassword = test\\nupsmon primary\\nactions = SET\\n' >upsd.users
+            printf 'MONITOR ups@127.0.0.1 1 monitor test primary\\nPOLLFREQ 1\\nFINALDELAY 0\\n' >upsmon.conf
+            cat >>upsmon.conf
+            export NUT_CONFPATH=/run/ups NUT_STATEPATH=/run/ups
+            (/lib/nut/dummy-ups -a ups -u root; /lib/nut/upsd -u root; /lib/nut/upsmon -u root) >log 2>&1 </dev/null
+            until upsrw -s 'ups.status=OB LB' -u monitor -p test ups@127.0.0.1; do sleep 1; done""",
+                        command.replace("systemctl poweroff", "touch /run/ups/off") + "\n")
+        wait_until(lambda: self.pair.run("alpha", "test", "-e", "/run/ups/off").returncode == 0, "NUT has shut down",
+                   lambda: self.pair.shell("alpha", "cat /run/ups/log"))
+        self.assertEqual(self.pools("beta"), {"pool-a": ("", "stopped")})
+        for node in NUMBERS:
+            self.power_off(node)
+        self.power_on("alpha")
+        self.wait_pools("alpha", {"pool-a": ("alpha", "serving")}, AFTER_BOOT_S)
+
+
+class Shares(Jobs):
+    def listed(self, node):
+        return self.local(node, "share", "list", "office").stdout.splitlines()
+
+    def test_each_change_is_interrupted_at_each_step(self):
+        self.set_up_pair()
+        self.assertIn("exactly one", self.hapair("alpha", "share", "add", "pool-a", "share=x", status=1).stderr)
+        self.hapair("alpha", "pool", "add", self.pool("office", "beta", 101) + ",service=smb")
+        self.edit("alpha", '"office"]', '"office" // mine\n]')
+        self.hapair("alpha", "apply")
+        self.assertGreater(self.interrupt_everywhere("alpha", "share", "add", "office", "share=docs(ro)"), 3)
+        self.assertEqual(self.listed("beta"), ["share=office", "share=docs(ro)", "clients=*"])
+        self.pair.shell("beta", "test -d /var/lib/office/docs")
+        self.assertIn("--replace", self.hapair("beta", "share", "add", "office", "clients=10.88.1.1", status=1).stderr)
+        self.hapair("beta", "share", "add", "office", "clients=10.88.1.1,10.88.1.9", "--replace")
+        self.assertIn("allowed: share= or clients=",
+                      self.hapair("beta", "share", "add", "office", "lun=/dev/x", status=2).stderr)
+        self.assertIn("has no clients=10.88.1.8",
+                      self.hapair("beta", "share", "remove", "office", "clients=10.88.1.8", status=1).stderr)
+        self.assertGreater(self.interrupt_everywhere("alpha", "share", "remove", "office", "clients=10.88.1.9"), 3)
+        self.hapair("beta", "share", "remove", "office", "clients=10.88.1.1", status=78)
+        self.assertEqual(self.listed("alpha"), ["share=office", "share=docs(ro)", "clients=10.88.1.1"])
+        self.assertIn("// mine", self.text("beta"))
+        self.assert_applied("alpha")
+        self.assertEqual(self.stops("beta", "office"), [])
+
+
+class Growth(Jobs):
+    def free_bytes(self, node):
+        return int(self.pair.ask(node, "pool", "status", "big")["pool"]["free_bytes"] or 0)
+
+    def test_a_full_pool_grows_from_the_other_node(self):
+        self.set_up_pair()
+        pool = self.pool("big", "beta", 101).replace("ext4", "xfs")
+        image = self.pair.folder / "big.img"
+        os.truncate(image, 320 << 20)
+        for node in NUMBERS:
+            self.pair.shell(node, "losetup --set-capacity /run/disks/big")
+        self.pair.shell("beta", "mkfs.xfs -q -f /run/disks/big")
+        self.hapair("alpha", "pool", "add", pool)
+        self.pair.shell("beta", """cd /var/lib/big; echo data >file
+            fallocate -l $(($(df --output=avail . | tail -n 1) - 4096))K filler""")
+        wait_until(lambda: any("hapair pool grow big" in step for step in self.next_steps("alpha")), "health warns",
+                   self.details)
+        self.assertLess(self.free_bytes("alpha"), 8 << 20)
+        os.truncate(image, 640 << 20)
+        self.hapair("alpha", "pool", "grow", "big", "--dry-run")
+        self.assertEqual(self.pair.shell("alpha", "blockdev --getsize64 /run/disks/big").strip(), str(320 << 20))
+        self.assertGreater(self.interrupt_everywhere("alpha", "pool", "grow", "big"), 3)
+        self.assertIn("No volume or file system had to grow", self.hapair("beta", "pool", "grow", "big").stdout)
+        self.wait_ok()
+        self.assertRegex(self.local("alpha", "metrics").stdout, r'hapair_pool_free_bytes\{.*pool="big"')
+        self.assertEqual(self.stops("beta", "big"), [])
+        self.local("alpha", "pool", "move", "big", "alpha", "--wait")
+        self.assertEqual(self.pair.shell("alpha", "cat /var/lib/big/file"), "data\n")
+        wait_until(lambda: self.free_bytes("beta") > 300 << 20, "the new space is shown", self.details)
+
+
+class PartnerDown(Jobs):
+    def test_the_partner_serves_nothing_from_its_old_file(self):
+        self.set_up_pair("alpha", home="beta")
+        self.local("alpha", "pool", "move", "pool-a", "alpha", "--wait")
+        self.edit("alpha", '"fstype": "ext4"', '"fstype": "ext4", "options": "noatime"')
+        self.assertIn("not proven to be down", self.hapair("alpha", "apply", "--partner-down", status=1).stderr)
+        self.power_off("beta")
+        self.pair.reachable = lambda: False
+        self.local("alpha", "pool", "clear", "pool-a")
+        wait_until(lambda: "--partner-down" in self.hapair("alpha", "apply", status=1).stderr, "apply names the flag",
+                   self.details)
+        for _ in range(2):
+            self.hapair("alpha", "apply", "--partner-down")
+        self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101), "--partner-down")
+        on_alpha = {"pool-a": ("alpha", "serving"), "pool-b": ("alpha", "serving")}
+        self.wait_pools("alpha", on_alpha)
+        self.power_on("beta")
+        self.pair.reachable = lambda: True
+        for node in NUMBERS:
+            wait_until(lambda n=node: self.next_steps(n) == {"run on alpha: hapair apply"}, f"{node} names the command",
+                       self.details)
+        self.assertIn("has missed a change", self.hapair("beta", "apply", status=1).stderr)
+        self.pair.shell("alpha", "sleep 12")  # longer than giveback.stable_ms
+        self.assertEqual(self.pools("alpha"), on_alpha)
+        self.assertGreater(self.interrupt_everywhere("alpha", "apply"), 3)
+        self.wait_pools("alpha", {"pool-a": ("beta", "serving"), "pool-b": ("beta", "serving")})
+        self.assertIn("noatime", self.pair.shell("beta", "grep pool-a /proc/self/mounts"))
+        self.assert_applied("beta")
+
+    def test_an_operator_s_standby_remains(self):
+        self.set_up_pair()
+        self.local("beta", "standby", "on", "--wait")
+        self.power_off("beta")
+        self.edit("alpha", '"pair":', '"giveback": {"stable_ms": 5000}, "pair":')
+        wait_until(lambda: self.hapair("alpha", "apply", "--partner-down", status=None).returncode == 0,
+                   "the change is accepted", lambda: self.output)
+        self.power_on("beta")
+        wait_until(lambda: self.next_steps("beta") == {"run on alpha: hapair apply"}, "beta is back", self.details)
+        self.hapair("alpha", "apply")
+        self.assertEqual(self.next_steps("alpha"), {"run: hapair standby off beta"})
+
+
+class Restore(Jobs):
+    def test_two_fresh_servers_serve_the_disks(self):
+        for node in NUMBERS:
+            self.pair.shell(node, "cat >/run/password", PASSWORD + node)
+        words = [word.replace(f'password="{PASSWORD}"', "password_file=/run/password")
+                 for word in self.init_words("alpha")]
+        self.hapair("alpha", *words, "--apply")
+        self.pair.shell("alpha", "echo data >/var/lib/pool-a/file; sync /var/lib/pool-a/file /var/lib/pool-a")
+        backup, text = str(self.pair.folder / "pair.backup"), self.text("alpha")
+        self.assertIn("is not a backup", self.hapair("beta", "backup", FILE, status=1).stderr)
+        self.assertEqual(len(json.loads(self.hapair("beta", "backup", backup, "--json").stdout)["files"]), 4)
+        self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
+        self.edit("alpha", '"pair":', ' "pair":')
+        self.assertIn("hapair join", self.hapair("beta", "restore", backup, "--yes", status=1).stderr)
+        for node, cables in [(node, self.pair.destroy(node)) for node in ("beta", "alpha")]:
+            self.pair.replace(node, cables, f"10.0.0.1{NUMBERS[node]}")
+        self.assertIn("--yes", self.hapair("beta", "restore", backup, status=1).stderr)
+        self.hapair("beta", "restore", backup, "--dry-run")
+        self.pair.shell("alpha", "test ! -e /etc/hapair -a ! -e /run/password")
+        for limit in itertools.count():
+            if not self.interrupt_at(limit, "beta", "restore", backup, "--yes"):
+                break
+        self.assertGreater(limit, 8)
+        self.assert_applied("alpha")
+        self.assertEqual(self.text("alpha"), text)
+        self.assertEqual([self.pair.shell(node, "cat /run/password") for node in NUMBERS],
+                         [PASSWORD + node for node in NUMBERS])
+        self.assertEqual(self.pair.shell("alpha", "cat /var/lib/pool-a/file"), "data\n")
+
+
+if __name__ == "__main__":
+    sys.exit(apply_test.main())
