@@ -48,19 +48,18 @@ Hold local_hold(const std::string& what, const std::string& node) {
                    run_on(node, "hapair enable " + what));
 }
 
-// The hold shows which node has the right file.
-void advise_on_outdated_file(const StatusReply& status, control::v1::Health& health) {
-  const Hold* outdated = outdated_file_hold(health);
-  if (outdated == nullptr) return;
-  const std::string release = outdated->release();
-  const std::string update =
-      run_on(outdated->subject() == status.node() ? status.partner() : status.node(), "hapair apply");
+// A hold that one of hapair's commands has set is ended by another command than usual.
+void advise_on_release(const StatusReply& status, Hold& hold, control::v1::Health& health) {
+  const bool outdated = &hold == outdated_file_hold(health);
+  if (!outdated && hold.reason() != kPairStopReason) return;
+  const std::string release =
+      outdated ? run_on(hold.subject() == status.node() ? status.partner() : status.node(), "hapair apply")
+               : run_on("", "hapair pair start");
   for (control::v1::HealthFinding& finding : *health.mutable_findings()) {
-    if (finding.next_step() == apply_right_file() || finding.next_step() == release) finding.set_next_step(update);
+    if (finding.next_step() == hold.release() || (outdated && finding.next_step() == apply_right_file()))
+      finding.set_next_step(release);
   }
-  for (Hold& hold : *health.mutable_holds()) {
-    if (&hold == outdated) hold.set_release(update);
-  }
+  hold.set_release(release);
 }
 
 }  // namespace
@@ -111,7 +110,7 @@ void list_holds(const StatusReply& status, const HealthFacts& facts, control::v1
   if (maintenance) holds.push_back(local_hold("maintenance", status.partner()));
   std::ranges::sort(holds, {}, [](const Hold& hold) { return std::tie(hold.subject(), hold.kind()); });
   health.mutable_holds()->Add(holds.begin(), holds.end());
-  advise_on_outdated_file(status, health);
+  for (Hold& hold : *health.mutable_holds()) advise_on_release(status, hold, health);
 }
 
 const Hold* outdated_file_hold(const control::v1::Health& health) {

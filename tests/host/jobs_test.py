@@ -67,10 +67,22 @@ class WholePair(Jobs):
             self.wait_pools(first, served, AFTER_BOOT_S)
         self.assertEqual((self.stops("alpha", "pool-b"), self.stops("beta", "pool-a")), ([], []))
 
+    def test_nothing_starts_while_the_pair_is_stopped(self):
+        self.set_up_pair()
+        self.local("alpha", "pool", "stop", "pool-a", "--for", "1h", "--wait")
+        self.local("alpha", "pair", "stop")
+        self.assertEqual([hold["left_ns"] for hold in self.pair.ask("alpha", "health")["holds"]], [None])
+        self.assertEqual(self.next_steps("beta"), {"run: hapair pair start"})
+        self.assertIn("the pair is stopped",
+                      self.hapair("beta", "pool", "add", self.pool("pool-b", "beta", 101), status=1).stderr)
+        self.power_off("beta")
+        wait_until(lambda: "a boot of this node" in self.pair.run("alpha", "hapair", "pair", "stop").stdout,
+                   "the command names the node that must boot", self.details)
+
     def test_a_ups_stops_the_pair_and_one_node_returns(self):
         self.set_up_pair("alpha", home="beta")
         command = re.search(r"SHUTDOWNCMD .*", (SOURCE / "docs/operations.md").read_text())[0]
-        self.pair.shell("alpha", f"""mkdir -m 700 /run/ups; cd /run/ups
+        self.pair.shell("alpha", """mkdir -m 700 /run/ups; cd /run/ups
             echo 'ups.status: OL' >state.dev
             printf '[ups]\\ndriver = dummy-ups\\nport = state.dev\\n' >ups.conf
             echo 'LISTEN 127.0.0.1' >upsd.conf

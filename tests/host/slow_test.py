@@ -98,10 +98,10 @@ class GrownDisk(smb_test.WithPair):
         subprocess.run(["blockdev", "--flushbufs", device], check=True)
         self.pair.shell("beta", f"{self.pair.build}/agent/daemon/hapaird --check-readiness disk:{device}:")
         self.assertEqual(int(Path(f"/sys/class/block/{Path(device).name}p1/size").read_text()) * 512, 48 << 20)
-        calls, partx = self.pair.folder / "partx.calls", self.pair.folder / "partx"
-        partx.write_text(f'#!/bin/sh\necho >>{calls}\nexec /usr/bin/partx "$@"\n')
-        partx.chmod(0o755)
-        self.pair.shell("beta", f"PATH={self.pair.folder}:$PATH {self.pair.build}/agent/daemon/hapaird "
+        calls = self.pair.folder / "partx.calls"
+        self.pair.shell("beta", "cat >/usr/local/bin/partx; chmod +x /usr/local/bin/partx",
+                        f'#!/bin/sh\necho >>{calls}\nexec /usr/bin/partx "$@"\n')
+        self.pair.shell("beta", f"{self.pair.build}/agent/daemon/hapaird "
                                 f"--check-readiness disk:{device}: disk:/run/disks/parted:")
         self.assertEqual(calls.read_text(), "\n", "a disk's table is read once")
 

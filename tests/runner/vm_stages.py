@@ -13,7 +13,7 @@ FAILURES = {
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "join"}
-DRBD_LAYERS = {"moves": "move power-off", "mains": "mains lvm-filter held-shutdown"}
+DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
@@ -38,7 +38,7 @@ def full_vm_stages() -> list[Stage]:
     return [
         vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install"),
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
-        vm("vm-upgrade", "pools that 0.3.0 has started", "recipes --release 23cdf917", "stacks --release 23cdf917"),
+        vm("vm-upgrade", "pools that 0.3.0 has started", "recipes --release 23cdf917", "stacks --release=23cdf917"),
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         *failures,

@@ -1,11 +1,15 @@
 """One pair with a pool on a reserved disk, a pool on LVM on DRBD, and a pool on ZFS on DRBD."""
 
+import os
+
 from drbd_cases import DrbdCases, ReplicatingServer
+from early_boot import show
 from failure_lab import FailureLab
 from install import expect
 from stack_lab import DISK_BYTES, LONG_S, wait
 from stack_pair import Pool
 
+GROWTH_BYTES = 96 << 20
 REPLICATED = (Pool("office", "beta", "smb", "drbd", "10.9.1.108", layer="lvm"),
               Pool("tank", "alpha", "nfs", "drbd", "10.9.1.105", layer="zfs"))
 
@@ -26,7 +30,7 @@ class LayersLab(FailureLab):
 
 class LayersCases(DrbdCases):
     lab_class = LayersLab
-    faults = ("move", "power-off", "mains")
+    faults = ("grow", "move", "power-off", "mains")
     procedures = ("lvm-filter", "held-shutdown")
 
     def __init__(self, lab):
@@ -38,6 +42,27 @@ class LayersCases(DrbdCases):
             said = server.must("pvs --foreign --noheadings -o pv_name 2>/dev/null", LONG_S).split()
             expect(said == ["/dev/drbd101"] * (server is self.lab.beta),
                    f"LVM on {server.node} does not see the disk below DRBD: {said}")
+
+    def grow(self, owner):
+        """From the standby. The second run must change nothing."""
+        standby, pool = self.partner_of(owner), self.pool_of(owner)
+        address = f"10.9.0.{owner.number}"
+        owner.must(f"systemd-run /root/partner_shell {address}")
+        wait("the owner answers", lambda: standby.run(f"/root/partner_shell {address} true")[0] == 0)
+
+        def size():
+            return int(owner.must(f"df --block-size=1 --output=size {pool.directory} | tail -n 1", LONG_S))
+        before = size()
+        for server in self.lab.servers:
+            old_bytes = os.path.getsize(server.disk_file(pool.name))
+            server.qmp("block_resize", device=pool.name, size=old_bytes + GROWTH_BYTES)
+        command = f"hapair pool grow {pool.name} --via '/root/partner_shell {address}'"
+        show(standby.must(command, LONG_S))
+        expect(size() > before + GROWTH_BYTES // 4, f"{pool.directory} has grown from {before} to {size()} bytes")
+        expect("No volume or file system had to grow" in standby.must(command, LONG_S), "a repetition is harmless")
+        wait("the standby shows the free space",
+             lambda: "free of" in standby.must(f"hapair pool status {pool.name}", LONG_S), 90)
+        self.pair.wait_writes()
 
     def move(self, victim):
         survivor, pool = self.partner_of(victim), self.pool_of(victim)

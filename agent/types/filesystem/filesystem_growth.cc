@@ -24,8 +24,9 @@ Checked grow_ext4(const Fd& folder, const agent::BlockDevice& device) {
   if (::fstat(folder.get(), &info) != 0 || info.st_dev != device.number() || block_bytes == 0)
     return std::unexpected(device.display_name() + " is no longer mounted");
   std::uint64_t blocks = device_bytes(device.display_name()) / block_bytes;
+  const std::string action = "growing the file system on " + device.display_name();
   if (::ioctl(folder.get(), kResizeRequest, &blocks) == 0) return {};
-  return std::unexpected(errno_text("growing the file system on " + device.display_name()));
+  return std::unexpected(errno_text(action));
 }
 
 }  // namespace

@@ -58,6 +58,8 @@ void plan_holds(const agent::AgentConfig& active, const agent::AgentConfig& next
                 const control::v1::StatusReply& status, NodePlan& plan) {
   const bool adds =
       std::ranges::any_of(next.pools, [&](const auto& pool) { return pool_document(active, pool.name).is_null(); });
+  if (adds && std::ranges::count(status.health().holds(), agent::kPairStopReason, &control::v1::Hold::reason) > 0)
+    plan.ignored_hold = "the pair is stopped, and the new pool would start";
   for (const auto& pool : status.pools()) {
     if (std::ranges::count(plan.removed_pools, pool.name()) == 0) continue;
     if (pool.maintenance()) plan.ignored_hold = pool.name() + " is in maintenance, and would be stopped";

@@ -23,6 +23,7 @@ std::vector<std::string> client_parts(const std::string& text) {
     }
     closing = c == closing ? '\0' : closing != 0 ? closing : c == '(' ? ')' : c == '#' ? '\n' : '\0';
     parts.back() += c;
+    if (c == '\n' && closing == 0) parts.emplace_back();
   }
   std::erase(parts, "");
   return parts;

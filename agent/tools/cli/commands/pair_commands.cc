@@ -23,11 +23,20 @@ bool is_stopped_with_pair(const StatusReply& status, const std::string& pool) {
   });
 }
 
-// A pool that an operator has stopped alone is left out, so that it stays stopped afterwards.
-PoolNames pools_of_pair(const StatusReply& status) {
+bool is_stopped_for_a_time(const StatusReply& status, const std::string& pool) {
+  return std::ranges::any_of(status.health().holds(), [&pool](const control::v1::Hold& hold) {
+    return hold.kind() == agent::HoldKind::stopped && hold.subject() == pool && hold.has_left_ns();
+  });
+}
+
+// A pool that an operator has stopped alone is left out, so that it stays stopped afterwards. A time limit is
+// replaced, because it would start the pool while the pair is stopped.
+PoolNames pools_of_pair(const StatusReply& status, bool stop) {
   PoolNames names;
   for (const auto& pool : status.pools()) {
-    if (!pool.stopped() || is_stopped_with_pair(status, pool.name())) names.push_back(pool.name());
+    if (!pool.stopped() || is_stopped_with_pair(status, pool.name()) ||
+        (stop && is_stopped_for_a_time(status, pool.name())))
+      names.push_back(pool.name());
   }
   return names;
 }
@@ -76,7 +85,7 @@ std::expected<Outcome, Failure> wait_for_stop(const Common& common, const PoolNa
   });
   if (!outcome || !outcome->succeeded) return outcome;
   outcome->text = "All pools are stopped, and both servers can be switched off. Service resumes after a boot";
-  outcome->text += !alive || partner_knows_reason(common, pools) ? "." : " of this node.";
+  outcome->text += alive && partner_knows_reason(common, pools) ? "." : " of this node, or with hapair pair start.";
   return outcome;
 }
 
@@ -85,7 +94,7 @@ Exit change_pair(const Common& common, bool stop, bool dry_run) {
   request.mutable_status();
   const auto reply = ask(common, request);
   if (!reply) return complain(common, reply.error());
-  const PoolNames pools = pools_of_pair(reply->status());
+  const PoolNames pools = pools_of_pair(reply->status(), stop);
   std::expected<Outcome, Failure> outcome =
       Outcome{true, fmt::format("It would {}: {}. Nothing was changed, because of --dry-run.", stop ? "stop" : "start",
                                 pools.empty() ? "no pool" : joined(pools))};

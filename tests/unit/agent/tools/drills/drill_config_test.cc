@@ -14,9 +14,11 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST_F(APairForDrills, AllowsNothingThatItsConfigurationDoesNotName) {
+TEST_F(APairForDrills, AllowsOnlyAPowerOffUnlessItsConfigurationHasAList) {
   json config = given();
   const auto read = [&] { return *agent::load_drill_config(folder_.write("hapair.json", config.dump())); };
+  EXPECT_THAT(read().allow, ElementsAre("power-off"));
+  config["drills"] = {{"allow", json::array()}};
   EXPECT_THAT(read().allow, IsEmpty());
   config["drills"] = {{"allow", {"agent-kill"}}, {"partner_command", {"/usr/bin/ssh", "root@beta"}}};
   EXPECT_THAT(problems(config), IsEmpty());
