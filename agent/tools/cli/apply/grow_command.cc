@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <memory>
 #include "agent/base/os/text.h"
-#include "agent/core/model/copy_state.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/apply_report.h"
 #include "agent/tools/cli/apply/node_files.h"
-#include "agent/tools/cli/commands/goals.h"
+#include "agent/tools/cli/apply/node_growth.h"
 #include "agent/tools/render/answer.h"
 #include "ccm/base/enum_text.h"
 
@@ -21,15 +20,13 @@ struct GrowOptions {
 };
 
 std::expected<control::v1::PoolStatus, std::string> pool_to_grow(const Common& common, const std::string& name) {
-  const OptionalStatus status = optional_status(common);
-  if (!status) return std::unexpected(status.error());
-  const control::v1::PoolStatus* pool = pool_named(*status, name);
-  if (pool == nullptr) return std::unexpected("there is no pool " + name + "; see hapair pool list");
+  auto pool = state_of_pool(common, name);
+  if (!pool) return pool;
   if (pool->state() != agent::PoolState::serving && pool->partner_state() != agent::PoolState::serving)
     return std::unexpected(name + " grows only while it is served; see hapair status");
   if (pool->configuration_differs())
     return std::unexpected("the nodes configure " + name + " differently; see hapair health");
-  return *pool;
+  return pool;
 }
 
 // A layer that is larger than one node's disks could not be used there.

@@ -48,6 +48,15 @@ std::vector<agent::Members> lowest_disks(const PoolConfig& pool) {
 
 }  // namespace
 
+std::expected<control::v1::PoolStatus, std::string> state_of_pool(const Common& common, const std::string& name) {
+  control::v1::Request request;
+  request.mutable_status();
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error().text);
+  if (const control::v1::PoolStatus* pool = pool_named(reply->status(), name)) return *pool;
+  return std::unexpected("there is no pool " + name + "; see hapair pool list");
+}
+
 std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, const std::string& pool) {
   const auto config = running_pool(common, pool);
   if (!config) return std::unexpected(config.error());
@@ -68,13 +77,13 @@ std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, cons
 std::expected<std::vector<std::string>, std::string> grow_pool(const Common& common, const Delivery& delivery) {
   const auto pool = running_pool(common, delivery.pool);
   if (!pool) return std::unexpected(pool.error());
+  // Each layer is safe if the pool moves after this.
+  const auto state = state_of_pool(common, delivery.pool);
+  if (!state) return std::unexpected(state.error());
+  if (state->state() != agent::PoolState::serving) return std::unexpected("it is no longer served there");
   Growth growth{.pool = &*pool, .disk_bytes = delivery.disk_bytes};
   for (const TypeSetup* setup : type_setups()) {
     for (const ResourceConfig& resource : pool->resources) {
-      const OptionalStatus status = optional_status(common);
-      const auto* state = status ? pool_named(*status, delivery.pool) : nullptr;
-      if (state == nullptr || state->state() != agent::PoolState::serving)
-        return std::unexpected("it is no longer served there");
       if (const Checked done = setup->grow(resource, growth); !done) return std::unexpected(done.error());
     }
   }

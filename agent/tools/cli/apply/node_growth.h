@@ -9,6 +9,7 @@
 
 namespace hapair::cli {
 
+std::expected<control::v1::PoolStatus, std::string> state_of_pool(const Common& common, const std::string& name);
 // Makes the kernel see the present size of the pool's disks, and returns their sum in bytes.
 std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, const std::string& pool);
 // Grows each layer, from the disks upward. Returns the sentences for the operator.
