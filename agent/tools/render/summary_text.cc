@@ -102,12 +102,6 @@ std::string summary_text(const control::v1::StatusReply& status, const Style& st
   if (!status.to_do().empty() && !advised && !health.planned())
     attention += fmt::format("\n{}\nNext: {}\n",
                              wrapped("On " + status.node() + ": " + status.reason(), 0, style.width), status.to_do());
-  for (const auto& device : status.fence_health()) {
-    if (device.untested() && health.findings().empty())
-      attention +=
-          fmt::format("The fence device {} has never switched {} off. To test it: hapair drill run power-off\n",
-                      device.name(), status.partner());
-  }
   return verdict_text(health, style) + "\n" + node_table(health, style) + "\n" + pool_table(health.pools(), style) +
          (attention.empty() ? "" : "\n" + attention);
 }

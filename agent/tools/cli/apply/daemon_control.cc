@@ -49,6 +49,12 @@ std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const C
   }
 }
 
+std::expected<void, Failure> wait_for_stored_standby(const Common& common) {
+  const auto status = wait_for_status(common, "the standby is stored", &StatusReply::standby_stored);
+  if (!status) return std::unexpected(status.error());
+  return {};
+}
+
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
   control::v1::Request request;
   request.mutable_reload();

@@ -11,6 +11,8 @@ namespace hapair::cli {
 // Waits until no reload is in progress, also across a restart of hapaird.
 std::expected<control::v1::ConfigurationStatus, Failure> wait_for_reload(const Common& common);
 
+std::expected<void, Failure> wait_for_stored_standby(const Common& common);
+
 struct ReloadOutcome {
   bool accepted = false;
   std::string reason;

@@ -4,7 +4,6 @@
 #include "agent/core/model/transitions.h"
 #include "agent/storage/member_search.h"
 #include "agent/tools/cli/apply/node_files.h"
-#include "agent/tools/cli/commands/goals.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/reservation/disk_refresh.h"
 #include "agent/types/setup/type_setup.h"
@@ -53,7 +52,9 @@ std::expected<control::v1::PoolStatus, std::string> state_of_pool(const Common& 
   request.mutable_status();
   const auto reply = ask(common, request);
   if (!reply) return std::unexpected(reply.error().text);
-  if (const control::v1::PoolStatus* pool = pool_named(reply->status(), name)) return *pool;
+  for (const control::v1::PoolStatus& pool : reply->status().pools()) {
+    if (pool.name() == name) return pool;
+  }
   return std::unexpected("there is no pool " + name + "; see hapair pool list");
 }
 

@@ -14,7 +14,6 @@
 #include "agent/tools/cli/apply/node_inspection.h"
 #include "agent/tools/cli/apply/node_secrets.h"
 #include "agent/tools/cli/apply/pair_file.h"
-#include "agent/tools/cli/commands/outcome.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
@@ -148,10 +147,7 @@ StepResult set_partner_hold(const Common& common, bool hold) {
   if (hold)
     operation.set_reason(std::string(by_operator ? agent::kOutdatedInStandbyReason : agent::kOutdatedFileReason));
   if (auto sent = send_command(common, request); !sent || !hold) return sent;
-  const auto stored = poll_until(common, [](const control::v1::StatusReply& now) {
-    return now.standby_stored() ? Judgement({true, ""}) : std::nullopt;
-  });
-  return stored && stored->succeeded ? StepResult() : std::unexpected("the hold was not stored; see hapair health");
+  return as_step_result(wait_for_stored_standby(common));
 }
 
 StepResult initialize_mailboxes(const Common& common, const agent::AgentConfig& config) {
