@@ -56,7 +56,7 @@ std::vector<ShareList> BlockSetup::lists_of(const block::Target& target, std::st
   std::uint32_t highest = 0;
   for (const block::Disk& disk : target.disks) highest = std::max(highest, disk.number);
   const auto entry_for = [name = target.name, identity, highest](const std::string& given) mutable {
-    const std::string entry = fmt::format("{} {}", ++highest, given);
+    std::string entry = fmt::format("{} {}", ++highest, given);
     if (given.contains(" " + identity + "=")) return entry;
     return fmt::format("{} {}={}", entry, identity, block::uuid_for(name + " " + given.substr(0, given.find(' '))));
   };

@@ -5,6 +5,7 @@
 #include "agent/storage/member_search.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/types/drbd/drbd_config.h"
+#include "agent/types/needs.h"
 #include "agent/types/reservation/disk_refresh.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"

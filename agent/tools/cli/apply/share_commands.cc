@@ -75,7 +75,7 @@ std::expected<std::vector<std::string>, Failure> edit_shares(const ShareServer& 
   std::vector<std::string> absent;
   for (const auto& [key, value] : *settings) {
     const auto list = std::ranges::find(server.lists, key, &ShareList::key);
-    const Failure unknown{Exit::usage, not_allowed(key.empty() ? value : key + "=" + value, allowed)};
+    const Failure unknown{Exit::usage, not_allowed(key.empty() ? value : fmt::format("{}={}", key, value), allowed)};
     if (list == server.lists.end()) return std::unexpected(unknown);
     ShareEdit edit(file, server.parameters, *list);
     if (edit.split(value).empty()) return std::unexpected(unknown);
@@ -83,7 +83,7 @@ std::expected<std::vector<std::string>, Failure> edit_shares(const ShareServer& 
       return std::unexpected(Failure{Exit::failed, options.pool + " admits every host now, so this would lock out the "
                                                                   "others; name all clients, and add --replace"});
     for (const std::string& entry : edit.split(value)) {
-      if (!add && !edit.remove(entry)) absent.push_back(key + "=" + entry);
+      if (!add && !edit.remove(entry)) absent.push_back(fmt::format("{}={}", key, entry));
       if (const auto added = add ? edit.add(entry) : Checked(); !added)
         return std::unexpected(Failure{Exit::failed, fmt::format("{}={}: {}", key, entry, added.error())});
     }
