@@ -1,10 +1,11 @@
 #include "agent/types/setup/growth.h"
 
 #include <fmt/core.h>
+#include <iterator>
+#include <sstream>
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
 #include "agent/storage/block_device.h"
-#include "agent/types/files/settings.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -17,7 +18,8 @@ void Growth::record(const std::string& what, std::uint64_t old_bytes, std::uint6
 std::expected<std::vector<std::string>, std::string> words_from(const std::vector<std::string>& command) {
   const agent::ProcessResult ran = agent::run_tool(command, std::chrono::minutes(20));
   if (!ran.succeeded()) return std::unexpected(joined(command, " ") + ": " + agent::objection_of(ran, command.front()));
-  return files::split_trimmed(ran.out, " \t\n");
+  std::istringstream words(ran.out);
+  return std::vector<std::string>(std::istream_iterator<std::string>(words), {});
 }
 
 std::expected<std::uint64_t, std::string> number_from(const std::vector<std::string>& command) {
