@@ -133,6 +133,13 @@ class Growth(Jobs):
     def free_bytes(self, node):
         return int(self.pair.ask(node, "pool", "status", "big")["pool"]["free_bytes"] or 0)
 
+    def test_a_pool_whose_disks_are_unknown_is_refused(self):
+        self.set_up_pair()
+        self.edit("alpha", '"pools": [', """"pools": [{"name": "other", "home": "alpha",
+            "resources": [{"name": "any", "type": "ocf:heartbeat:Dummy"}]},""")
+        self.hapair("alpha", "apply")
+        self.assertIn("cannot be checked", self.hapair("beta", "pool", "grow", "other", status=1).stderr)
+
     def test_a_full_pool_grows_from_the_other_node(self):
         self.set_up_pair()
         pool = self.pool("big", "beta", 101).replace("ext4", "xfs")

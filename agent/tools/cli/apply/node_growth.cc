@@ -73,6 +73,7 @@ std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, cons
       bytes += device_bytes(disk.display_name());
     }
   }
+  if (bytes == 0) return std::unexpected("the disks of " + pool + " are not known, so their size cannot be checked");
   return bytes;
 }
 

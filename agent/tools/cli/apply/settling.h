@@ -10,7 +10,7 @@ namespace hapair::cli {
 // Returns false if this node's hapaird does not see its partner alive in time.
 bool wait_until_connected(const Common& common, Duration limit = std::chrono::seconds(60));
 // Waits until the health is ok, or has stopped changing. Returns the last status.
-// With `alone`, the partner is known to be down. `waiting` is told each new thing that it waits for.
+// With `alone`, the partner is known to be down. It calls `waiting` once for each reason to wait.
 OptionalStatus wait_until_settled(const Common& common, bool alone,
                                   const std::function<void(const std::string&)>& waiting);
 // Empty unless the pair is critical, for a reason that is neither a hold nor as old as `before`.
