@@ -7,7 +7,8 @@
 namespace hapair::world {
 namespace {
 
-constexpr Duration kLinkTimeout = milliseconds(3500);
+// DRBD's ping-int plus its ping-timeout, which is longer than takeover.silence_ms.
+constexpr Duration kLinkTimeout = milliseconds(4500);
 constexpr Duration kConnectTime = milliseconds(300);
 constexpr int kTurnsToRecord = 500;
 constexpr Duration kRejoinTime = seconds(16);

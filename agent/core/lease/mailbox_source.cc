@@ -11,6 +11,8 @@ namespace {
 constexpr Duration kBallotRetry = std::chrono::seconds(1);
 // How often a node renews the lease of a copy that it does not serve.
 constexpr Duration kCopyRenewal = std::chrono::seconds(1);
+// How long after the silence timeout a claim waits for DRBD to notice the silence too.
+constexpr Duration kLinkLossWait = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -226,11 +228,13 @@ std::optional<Instant> MailboxSource::reread_at(PoolIndex pool) const {
 }
 
 // Wait for the silence timeout, because a committed claim stops even an owner that was only briefly silent.
+// Also wait for the replication link to end, or the start would need a second ballot and one more lease.
 Instant MailboxSource::ballot_at(PoolIndex pool, Ballot ballot) const {
   if (ballot != Ballot::claim) return slots_[pool].ballot_at;
   const Claim& claim = pools_[pool].claim();
   const Instant rested = std::max(slots_[pool].ballot_at, claim.written_at + kClaimRests);
-  return claim.cause == ClaimCause::force ? rested : std::max(rested, partner_.silence_over_at());
+  if (claim.cause == ClaimCause::force) return rested;
+  return std::max(rested, partner_.silence_over_at() + (witness_.awaits_link_loss(pool) ? kLinkLossWait : Duration()));
 }
 
 std::optional<Epoch> MailboxSource::partner_epoch(PoolIndex pool) const {

@@ -27,6 +27,8 @@ class WitnessBallots {
   // The partner is bound by its promise.
   [[nodiscard]] bool available(PoolIndex pool) const { return same_mailbox(basis_.digest(), promised_on(pool)); }
   [[nodiscard]] std::uint64_t promised_on(PoolIndex pool) const { return entries_[pool].promised_on; }
+  // A ballot that began now would not count, but would once the replication link is down.
+  [[nodiscard]] bool awaits_link_loss(PoolIndex pool) const { return available(pool) && view_.copies.own(pool).linked; }
   [[nodiscard]] bool wants_ballot(PoolIndex pool) const;
   [[nodiscard]] const std::optional<Instant>& proof_at(PoolIndex pool) const { return entries_[pool].proof_at; }
   [[nodiscard]] bool proven(Instant now, PoolIndex pool) const { return proof_at(pool) && now >= *proof_at(pool); }
