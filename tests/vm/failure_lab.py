@@ -20,7 +20,8 @@ TARGET = "iqn.2026-01.lab:disks"
 # Each case needs a boot, and under emulation these take half of its time. `tests/vm/run stacks` runs with them.
 UNUSED_UNITS = ("e2scrub_reap.service rtslib-fb-targetctl.service nvmf-autoconnect.service systemd-logind.service "
                 "nvmefc-boot-connections.service getty.target serial-getty@ttyS0.service zfs.target "
-                "systemd-udev-settle.service nfs-server.service nfs-blkmap.service ipmievd.service").split()
+                "systemd-udev-settle.service nfs-server.service nfs-blkmap.service ipmievd.service "
+                "systemd-binfmt.service").split()
 
 
 def network(name, address):

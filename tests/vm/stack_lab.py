@@ -37,11 +37,13 @@ PORTS_READY = "LAB PORTS READY"
 
 
 def enable_network(root):
-    """systemd-networkd sets the ports up some time after its start, when udev has finished with them."""
+    """systemd-networkd sets the ports up some time after its start, when udev has finished with them. It may start
+    before their driver is loaded."""
     root.write("/etc/systemd/system/lab-ports.service",
                "[Unit]\nDefaultDependencies=no\nAfter=systemd-networkd.service\n[Service]\n"
                "ExecStart=/bin/sh -c 'for _ in $$(seq 90); do "
-               "grep -qs [02468ace]$$ /sys/class/net/e*/flags || break; sleep 1; done; "
+               "grep -qs live /sys/module/virtio_net/initstate && ! grep -qs [02468ace]$$ /sys/class/net/e*/flags && "
+               "break; sleep 1; done; "
                f"echo \"<2>{PORTS_READY}\" >/dev/kmsg'\n[Install]\nWantedBy=systemd-networkd.service\n")
     root.run("systemctl", "enable", "systemd-networkd", "lab-ports")
 
@@ -133,6 +135,7 @@ def wait(what, condition, patience_s=LONG_S):
 class StackLab:
     server_class = Server
     client_class = Client
+    more_packages = ()
 
     def __init__(self, folder):
         self.folder = Path(folder)
@@ -153,7 +156,7 @@ class StackLab:
         for disk in disks:
             with open(self.folder / f"{disk}.img", "wb") as file:
                 file.truncate(DISK_BYTES)
-        root = Root(str(self.folder / "root"), self.kernel, PACKAGES)
+        root = Root(str(self.folder / "root"), self.kernel, [*PACKAGES, *self.more_packages])
         shutil.copytree(installed(preset, str(self.folder / "installed")), root.folder, dirs_exist_ok=True)
         root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
         add_lab(root, self.alpha)
