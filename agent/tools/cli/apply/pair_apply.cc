@@ -246,7 +246,7 @@ std::expected<PairContact, Failure> contact_pair(const Common& common, const App
   if (!pair) return pair;
   if (!pair->config.shared_file)
     return unchanged(Exit::failed, "--partner-down needs one file for both nodes, which hapair apply makes");
-  const OptionalStatus status = optional_status(common);
+  const OptionalStatus status = wait_for_partner_down(common);
   if (!status) return unchanged(Exit::failed, status.error());
   if (status->partner_status().known_down()) return pair;
   return unchanged(Exit::failed, fmt::format("{0} is {1}, and not proven to be down. If it runs, leave out "

@@ -51,6 +51,14 @@ bool wait_until_connected(const Common& common, Duration limit) {
   return false;
 }
 
+OptionalStatus wait_for_partner_down(const Common& common) {
+  const SystemClock clock;
+  for (const Instant end = clock.now() + std::chrono::seconds(10);; ::usleep(kSettlingPollUs)) {
+    OptionalStatus status = optional_status(common);
+    if (clock.now() >= end || is_connected(status) || (status && status->partner_status().known_down())) return status;
+  }
+}
+
 OptionalStatus wait_until_settled(const Common& common, bool alone,
                                   const std::function<void(const std::string&)>& waiting) {
   constexpr Duration kLongest = std::chrono::minutes(3);

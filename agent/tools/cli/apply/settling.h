@@ -9,6 +9,8 @@ namespace hapair::cli {
 
 // Returns false if this node's hapaird does not see its partner alive in time.
 bool wait_until_connected(const Common& common, Duration limit = std::chrono::seconds(60));
+// Gives a hapaird that has just restarted time to ask its fence devices. Returns the last status.
+OptionalStatus wait_for_partner_down(const Common& common);
 // Waits until the health is ok, or has stopped changing. Returns the last status.
 // With `alone`, the partner is known to be down. It calls `waiting` once for each reason to wait.
 OptionalStatus wait_until_settled(const Common& common, bool alone,
