@@ -22,6 +22,13 @@ class Jobs(Servers):
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done
 
+    def kill_at(self, call, number, node, *words):
+        """Kills the command as it makes that system call for the `number`th time. Returns False if it ends first."""
+        done = self.pair.run(node, "strace", "-o", "/dev/null", "-e", f"trace={call}", "-e",
+                             f"inject={call}:signal=KILL:when={number}", "hapair", *words)
+        self.assertIn(done.returncode, (0, -9, 137), done.stdout + done.stderr)
+        return done.returncode != 0
+
     def set_power(self, node, state):
         (self.pair.folder / f"bmc-{self.pair.servers[node].bmc}").write_text(state + "\n")
 
@@ -66,6 +73,18 @@ class WholePair(Jobs):
             self.power_on(other(first))
             self.wait_pools(first, served, AFTER_BOOT_S)
         self.assertEqual((self.stops("alpha", "pool-b"), self.stops("beta", "pool-a")), ([], []))
+
+    def test_stop_and_start_are_interrupted_at_each_request(self):
+        self.set_up_pair()
+        self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101))
+        states = {"stop": {"pool-a": ("", "stopped"), "pool-b": ("", "stopped")},
+                  "start": {"pool-a": ("alpha", "serving"), "pool-b": ("beta", "serving")}}
+        for request in range(1, 5):  # the status, one for each pool, and the wait
+            for verb, expected in states.items():
+                self.assertTrue(self.kill_at("connect", request, "alpha", "pair", verb))
+                self.local("beta" if request % 2 else "alpha", "pair", verb)
+                self.wait_pools("alpha", expected)
+        self.wait_ok()
 
     def test_nothing_starts_while_the_pair_is_stopped(self):
         self.set_up_pair()
@@ -196,6 +215,27 @@ class PartnerDown(Jobs):
         self.assertIn("noatime", self.pair.shell("beta", "grep pool-a /proc/self/mounts"))
         self.assert_applied("beta")
 
+    def test_the_change_is_interrupted_at_each_step(self):
+        self.set_up_pair()
+        words = ("pool", "add", self.pool("pool-b", "beta", 101), "--partner-down")
+        self.power_off("beta")
+        wait_until(lambda: self.hapair("alpha", *words, "--dry-run", status=None).returncode == 0, "beta is down")
+
+        def is_interrupted(call, number):
+            killed = self.kill_at(call, number, "alpha", *words)
+            wait_until(lambda: self.pools("alpha"), "hapaird answers")
+            if "pool-b" in self.text("alpha"):
+                self.assertIn("standby", [hold["kind"] for hold in self.pair.ask("alpha", "health")["holds"]])
+            return killed
+        self.assertTrue(is_interrupted("connect", 2) and is_interrupted("rename", 1) and is_interrupted("rename", 2))
+        self.assertGreater(next(n for n in itertools.count(1) if not is_interrupted("connect", n)), 2)
+        self.wait_pools("alpha", {"pool-a": ("alpha", "serving"), "pool-b": ("alpha", "serving")})
+        self.power_on("beta")
+        wait_until(lambda: self.next_steps("beta") == {"run on alpha: hapair apply"}, "beta is back", self.details)
+        self.hapair("alpha", "apply")
+        self.wait_pools("alpha", {"pool-a": ("alpha", "serving"), "pool-b": ("beta", "serving")})
+        self.assert_applied("beta")
+
     def test_an_operator_s_standby_remains(self):
         self.set_up_pair()
         self.local("beta", "standby", "on", "--wait")
@@ -210,6 +250,24 @@ class PartnerDown(Jobs):
 
 
 class Restore(Jobs):
+    def test_an_interrupted_backup_leaves_the_previous_one(self):
+        self.set_up_pair()
+        backup = self.pair.folder / "backups/pair.backup"
+        backup.parent.mkdir()
+        self.hapair("alpha", "backup", str(backup))
+        previous = backup.read_bytes()
+        self.edit("alpha", '"pair":', '// newer\n"pair":')
+        for call in ("fchmod", "fsync", "rename"):
+            self.assertTrue(self.kill_at(call, 1, "alpha", "backup", str(backup), *self.pair.via))
+            self.assertEqual(backup.read_bytes(), previous)
+        for limit in itertools.count():
+            if not self.interrupt_at(limit, "alpha", "backup", str(backup)):
+                break
+            self.assertEqual(backup.read_bytes(), previous)
+        self.assertGreater(limit, 3)
+        self.assertNotEqual(backup.read_bytes(), previous)
+        self.assertEqual({path.stat().st_mode & 0o777 for path in backup.parent.iterdir()}, {0o600})
+
     def test_two_fresh_servers_serve_the_disks(self):
         for node in NUMBERS:
             self.pair.shell(node, "cat >/run/password", PASSWORD + node)
