@@ -99,6 +99,13 @@ class Commands(unittest.TestCase):
         documented = set(re.findall(r"`hapair ([a-z-]+)", prose(ROOT / "docs/commands.md")))
         self.assertEqual(documented, self.commands)
 
+    def test_the_page_has_each_subcommand(self):
+        page = prose(ROOT / "docs/commands.md").replace("\\|", "|")
+        for group in ("cluster", "drbd", "drill", "fence", "mailbox", "pair", "pool", "resource", "share"):
+            listed = set(re.findall(r"(?m)^  ([a-z][a-z-]+)", self.files.run(group, "--help").stdout)) - {"hapair"}
+            documented = "|".join(re.findall(rf"`hapair {group} ([a-z|-]+)", page))
+            self.assertEqual(set(documented.split("|")), listed, group)
+
     def test_examples_use_options_that_exist(self):
         examples = [line for _, text in blocks("sh") for line in text.replace("\\\n", "").splitlines()
                     if line.startswith("hapair ")]
