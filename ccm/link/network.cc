@@ -182,15 +182,21 @@ void Network::send(Instant now, const BeatNews& news, const AgentBlockLayout& ag
   self_.send_errno = carrier_->error();
   const auto refused = disk_ != nullptr ? disk_->refused() : std::nullopt;
   self_.disk_error = refused ? static_cast<std::uint8_t>(*refused) + 1 : 0;
-  log_sending();
+  log_sending(now);
 }
 
-// A briefly full socket queue, or a disk that is still opening, is not logged.
-void Network::log_sending() {
-  const int now = carrier_->error();
-  const bool moment = now == EAGAIN || now == ENOBUFS || (disk_ != nullptr && now == ENODEV && logged_errno_ == 0);
-  const int error = moment ? logged_errno_ : now;
-  if (error == std::exchange(logged_errno_, error)) return;
+// A briefly full socket queue, or a disk that is still opening, is not logged. A slow disk fails and recovers with
+// each write, so that is logged once a minute.
+void Network::log_sending(Instant now) {
+  const int seen = carrier_->error();
+  const bool moment = seen == EAGAIN || seen == ENOBUFS || (disk_ != nullptr && seen == ENODEV && logged_errno_ == 0);
+  const int error = moment ? logged_errno_ : seen;
+  if (error == logged_errno_) return;
+  if (disk_ != nullptr && logged_errno_ == 0) {
+    if (failure_logged_at_ && now - *failure_logged_at_ < std::chrono::minutes(1)) return;
+    failure_logged_at_ = now;
+  }
+  logged_errno_ = error;
   if (error == 0) {
     say(5, title_ + ": sending heartbeats to " + partner_.text());
   } else {

@@ -49,7 +49,7 @@ class Network {
   void send(Instant now, const BeatNews& news, const AgentBlockLayout& agent);
   void log_refusal(Instant now, BeatRefusal refusal);
   void log_refusal(Instant now, NoticeRefusal refusal);
-  void log_sending();
+  void log_sending(Instant now);
   [[nodiscard]] std::string advice_for_sending() const;
   void show();
 
@@ -71,6 +71,7 @@ class Network {
   DiskBlock block_{};  // the next block to write to the disk
   Instant polled_;     // the time of the last take()
   int logged_errno_ = 0;
+  std::optional<Instant> failure_logged_at_;
   std::array<std::optional<Instant>, kBeatRefusals> logged_;  // when each kind of refusal was last logged
   std::array<std::optional<Instant>, kNoticeRefusals> logged_notice_;
   NetworkSelfLayout self_{};
