@@ -46,9 +46,6 @@ class LayersCases(DrbdCases):
     def grow(self, owner):
         """From the standby. The second run must change nothing."""
         standby, pool = self.partner_of(owner), self.pool_of(owner)
-        address = f"10.9.0.{owner.number}"
-        owner.must(f"systemd-run /root/partner_shell {address}")
-        wait("the owner answers", lambda: standby.run(f"/root/partner_shell {address} true")[0] == 0)
 
         def size():
             return int(owner.must(f"df --block-size=1 --output=size {pool.directory} | tail -n 1", LONG_S))
@@ -56,7 +53,7 @@ class LayersCases(DrbdCases):
         for server in self.lab.servers:
             old_bytes = os.path.getsize(server.disk_file(pool.name))
             server.qmp("block_resize", device=pool.name, size=old_bytes + GROWTH_BYTES)
-        command = f"hapair pool grow {pool.name} --via '/root/partner_shell {address}'"
+        command = f"hapair pool grow {pool.name} {self.reach(owner)}"
         show(standby.must(command, LONG_S))
         expect(size() > before + GROWTH_BYTES // 4, f"{pool.directory} has grown from {before} to {size()} bytes")
         expect("No volume or file system had to grow" in standby.must(command, LONG_S), "a repetition is harmless")

@@ -6,6 +6,9 @@ from install import expect
 from stack_lab import LONG_S, wait
 from stack_outage import longest_pauses, spread, write_times
 
+FORGET_SETUP = ("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/* /var/lib/hapair/* "
+                "/etc/drbd.d/*.res /etc/systemd/system/hapair-drbd.service; sync")
+
 
 class WitnessLab(DrbdLab):
     def set_up(self, preset):
@@ -92,17 +95,15 @@ class WitnessCases(DrbdCases):
 
     def join(self, victim):
         """It loses its power, and returns without hapair's files and with blank disks."""
-        survivor, address = self.partner_of(victim), f"10.9.0.{victim.number}"
-        victim.must("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/* /var/lib/hapair/* "
-                    "/etc/drbd.d/*.res /etc/systemd/system/hapair-drbd.service; sync", LONG_S)
+        survivor = self.partner_of(victim)
+        victim.must(FORGET_SETUP, LONG_S)
         self.lab.power[victim].pull_cord()
         self.wait_alone(survivor)
         victim.new_disks()
         self.lab.power[victim].plug_in()
         victim.wait_multi_user()
-        victim.must(f"systemd-run /root/partner_shell {address}")
-        wait("the new server answers", lambda: survivor.run(f"/root/partner_shell {address} true")[0] == 0)
-        show(survivor.must(f"hapair join --via '/root/partner_shell {address}'", LONG_S))
+        fence = f"--partner-fence '{self.lab.power[survivor].device}'"  # each node has a file of its own
+        show(survivor.must(f"hapair join {fence} {self.reach(victim)}", LONG_S))
         for pool in self.pools:
             victim.must(f"hapair drbd create {pool.name} --yes", LONG_S)
 
