@@ -31,7 +31,9 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   const Duration silent = now - view.partner.assessment().since;
   if (silent < view.config.policy.beats_end || (view.partner.runs(now) && !overridden))
     return out.render(msg::SilenceTooShort{silent, view.config.policy.beats_end});
-  std::optional<std::string> refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
+  // After a takeover by lease, the confirmation still frees this node from its leases and allows --partner-down.
+  std::optional<std::string> refusal;
+  if (view.partner.proven_down()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.write_holds.awaits_proof(i)) return std::nullopt;
     if (!view.pools[i].claims() && !can_be_claimed(view.pools[i])) continue;

@@ -46,7 +46,8 @@ void FenceDriver::settle(Instant now) {
   const auto awaited = [this] {
     return any_in(view_.pools, PoolState::fencing) || view_.write_holds.any_awaits_proof();
   };
-  if (partner_.confirmed_down() && awaited()) {
+  const bool only_proof = !partner_.proven_down() && std::ranges::none_of(view_.pools, &PoolMachine::claims);
+  if (partner_.confirmed_down() && (awaited() || only_proof)) {
     conclude(now,
              {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
              claims_awaiting_proof(view_.pools, [](const Claim&) { return true; }));
