@@ -142,6 +142,29 @@ class Nodes(fencing_test.Pair):
         self.wait("the time is stored", lambda: int.from_bytes(stored.read_bytes()[50:52], "little") >= 1300)
         self.assert_safe()
 
+    def test_a_drill_measures_the_slow_bmc_of_a_partner_without_a_pool(self):
+        self.start()
+        for node in NODES:
+            path = Path(self.world.layout.node(node, "etc/hapair/hapair.json"))
+            path.write_text(path.read_text().replace('"home": "beta"', '"home": "alpha"'))
+            self.assertEqual(self.hapair(node, "reload").returncode, 0)
+        self.wait_served("pool-b", "alpha")
+        self.wait("a drill may start", lambda: self.hapair("alpha", "drill", "plan", "power-off").returncode == 0)
+        at_once = self.world.power.handle
+
+        def late(action, node):
+            if action != "off":
+                return at_once(action, node)
+            threading.Timer(5, at_once, [action, node]).start()
+            return "ok off"
+        self.world.power.handle = late
+        done = self.nodes["alpha"].execute("hapair", "drill", "run", "power-off", "--yes=demo", "--json", timeout=300)
+        failed = {check["name"] for check in json.loads(done.stdout)["checks"] if not check["ok"]}
+        self.assertLessEqual(failed, {"verdict in time"})
+        self.assertFalse(self.status("alpha")["fence_health"][0]["untested"])
+        self.assertEqual(self.status("alpha")["partner_status"]["verdict"], "alive")
+        self.assert_safe()
+
     def test_a_node_that_boots_alone_serves_and_leaves_its_partner_off(self):
         def reboots(_node, configuration):
             configuration["fencing"]["devices"][0]["action"] = "reboot"

@@ -9,6 +9,7 @@ namespace {
 constexpr Duration kHealthyInterval = std::chrono::seconds(60);
 constexpr Duration kUnhealthyInterval = std::chrono::seconds(15);
 constexpr Duration kVerifyInterval = std::chrono::milliseconds(200);
+constexpr Duration kDrillPowerOff = std::chrono::seconds(60);
 
 }  // namespace
 
@@ -53,10 +54,12 @@ void FenceMonitor::compare_targets(const FenceTargets& partner) {
 
 void FenceMonitor::expect_power_off() {
   std::optional<int> level;
-  for (DeviceState* state : states_) {
-    if (ends_node(state->plan().status) && level.value_or(state->plan().level) == state->plan().level) {
-      level = state->plan().level;
-      state->on_off_sent(context_.clock->now());
+  for (Entry& entry : devices_) {
+    DeviceState& state = entry.device->state();
+    if (ends_node(state.plan().status) && level.value_or(state.plan().level) == state.plan().level) {
+      level = state.plan().level;
+      state.on_off_sent(context_.clock->now());
+      entry.off_expected_until = context_.clock->now() + kDrillPowerOff;
     }
   }
 }
@@ -103,6 +106,8 @@ std::optional<Instant> FenceMonitor::due_at(const Entry& entry, const Presence& 
     return std::nullopt;
   const auto& reading = device.reading();
   if (!reading) return *entry.tested_at + kVerifyInterval;
+  // If the partner has no pool, no takeover asks for its power.
+  if (!partner.alive && reading->ended < entry.off_expected_until) return reading->ended + kVerifyInterval;
   const bool healthy = device.health() == DeviceHealth::ok;
   // Query again soon if the partner is alive now but was not at the last query, which thus could not verify the device.
   const bool outdated = partner.alive && !reading->partner_alive && (!healthy || reading->state == PowerState::off);
@@ -119,6 +124,7 @@ void FenceMonitor::turn() {
     FenceDevice& device = *entry.device;
     if (needs_trust(device.contract().status)) store_->set(device.config(), device.state());
     report_health(entry);
+    if (device.reading() && device.reading()->state == PowerState::off) entry.off_expected_until = {};
     if (const auto due = due_at(entry, partner); due && now >= *due) {
       if (device.contract().status == StatusMeaning::message) device.inspect();  // msgwait may have changed
       device.query();

@@ -54,6 +54,7 @@ class FenceMonitor {
     std::unique_ptr<FenceDevice> device;
     std::optional<Instant> tested_at{};
     std::optional<DeviceHealth> reported{};  // the problem that was last logged
+    Instant off_expected_until{};            // a drill has switched it off, and it has not read "off" yet
   };
   void turn();
   [[nodiscard]] static std::optional<Instant> due_at(const Entry& entry, const Presence& partner);

@@ -35,6 +35,7 @@ using agent::ProcessResult;
 using agent::ProcessSpec;
 
 constexpr std::string_view kFirstPidNamespace = "pid:[4026531836]";  // PROC_PID_INIT_INO (include/linux/proc_ns.h)
+constexpr Duration kSwitchOffTimeout = std::chrono::seconds(45);
 constexpr Duration kSwitchOnTimeout = std::chrono::seconds(45);
 constexpr Duration kHomeTimeout = std::chrono::seconds(45);  // a pool may still be moving to this node
 constexpr Duration kProgramTimeout = std::chrono::seconds(30);
@@ -231,13 +232,32 @@ class PowerInjector final : public FaultInjector {
     control::v1::Request request;
     request.mutable_fence_test()->set_power_off_follows(true);
     std::ignore = cli::ask(common_, request);  // if this fails, hapaird only misses a timing of the device
-    if (Done done = power_.all("off"); !done || loss_ == Loss::off) return done;
+    const Instant sent = SystemClock().now();
+    if (Done done = power_.all("off"); !done) return done;
+    wait_until_off(sent);
+    if (loss_ == Loss::off) return {};
     std::this_thread::sleep_for(off_time_);  // a power supply would ride out a shorter cut
     return switch_on();
   }
   Done undo() override { return std::exchange(due_, false) ? switch_on() : Done{}; }
 
  private:
+  // A BMC accepts the command some seconds before the power drops. Until then, switch_on() would find nothing to do.
+  void wait_until_off(Instant sent) const {
+    const auto is_pending = [this](const control::v1::FenceDeviceStatus& device) {
+      return power_.in_first_level(device.name()) && device.reading() != "off";
+    };
+    control::v1::Request request;
+    request.mutable_status();
+    while (SystemClock().now() < sent + kSwitchOffTimeout) {
+      const auto reply = cli::ask(common_, request);
+      if (reply && (reply->status().last_fence().when_ns() > ns_of(sent) ||
+                    std::ranges::none_of(reply->status().fence_health(), is_pending)))
+        return;
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+  }
+
   Done switch_on() {
     const SystemClock clock;
     const Instant until = clock.now() + kSwitchOnTimeout;

@@ -49,6 +49,11 @@ std::expected<void, std::string> PartnerPower::all(std::string_view action) cons
   return {};
 }
 
+bool PartnerPower::in_first_level(std::string_view name) const {
+  const auto device = std::ranges::find(devices_, name, &FenceDeviceConfig::name);
+  return device != devices_.end() && device->level == devices_.front().level;
+}
+
 bool PartnerPower::first_level_is_on() const {
   return std::ranges::all_of(devices_, [this](const FenceDeviceConfig& device) {
     return device.level != devices_.front().level || reads_on(device);
