@@ -592,6 +592,7 @@ control::v1::RailsReply Agent::rails() {
 }
 
 CommandReply Agent::command(const OperatorCommand& command) {
+  if (std::string why = holds_.refusal(command); !why.empty()) return {.accepted = false, .text = std::move(why)};
   link_.look();  // an operator's confirmation must not count if the partner has just been seen
   reply_.reset();
   step(command);

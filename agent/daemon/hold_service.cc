@@ -55,6 +55,20 @@ void HoldService::start() {
   notes_ = HoldNotes(std::move(*notes));
 }
 
+// Setting the standby again would replace the reason that marks the file as outdated.
+std::string HoldService::refusal(const OperatorCommand& command) const {
+  using Kind = OperatorCommand::Kind;
+  if ((command.kind != Kind::standby_on && command.kind != Kind::standby_off) || command.ignore_vetoes) return {};
+  const std::string own = config_.pair.node.text();
+  const std::string node = command.node.empty() ? own : command.node;
+  const auto note = notes().find({HoldKind::standby, node});
+  if (note == notes().end() || !note->second.reason.starts_with(kOutdatedFileReason)) return {};
+  return fmt::format(
+      "{0} is in standby because its configuration is outdated; run on {1}: hapair apply. If {1} is lost, use the old "
+      "file with: hapair standby off {0} --ignore-vetoes",
+      node, node == own ? config_.pair.partner.text() : own);
+}
+
 void HoldService::on_command(const OperatorCommand& command) {
   for (const HoldCommands& each : kHoldCommands) {
     if (command.kind != each.sets && command.kind != each.ends) continue;

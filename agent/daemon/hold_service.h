@@ -25,6 +25,8 @@ class HoldService {
   HoldService(sd_event* loop, const Clock& clock, const AgentConfig& config, BootId boot_id, Outputs outputs);
 
   void start();
+  // Why the command must not reach the engine. Empty if it may.
+  [[nodiscard]] std::string refusal(const OperatorCommand& command) const;
   // Call for each command that the engine has accepted.
   void on_command(const OperatorCommand& command);
   void take_from_partner(const control::v1::NodeReport& report);

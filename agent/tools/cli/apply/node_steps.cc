@@ -144,6 +144,7 @@ StepResult set_partner_hold(const Common& common, bool hold) {
   control::v1::OperationRequest& operation = *request.mutable_operation();
   operation.set_action(hold || by_operator ? "standby-on" : "standby-off");
   operation.set_node(node);
+  operation.set_ignore_vetoes(!hold);
   if (hold)
     operation.set_reason(std::string(by_operator ? agent::kOutdatedInStandbyReason : agent::kOutdatedFileReason));
   if (auto sent = send_command(common, request); !sent || !hold) return sent;

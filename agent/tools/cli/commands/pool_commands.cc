@@ -134,6 +134,7 @@ void add_standby(CommandLine& line) {
         [&line, given, name, judge] { return operate(line.common(), "standby-" + name, *given, judge); }, group);
     command.add_option("node", given->node, "the node (default: this one)").type_name("NODE");
     if (on) given->hold.add_to(command);
+    if (!on) command.add_flag("--ignore-vetoes", given->ignore_vetoes, "even if its configuration is outdated");
     add_wait(command, *given);
   }
 }
