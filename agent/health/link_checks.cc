@@ -52,6 +52,11 @@ const PartnerTrouble& trouble_of(const StatusReply& status) {
   return found == kPartnerTroubles.end() ? kPartnerTroubles.front() : *found;
 }
 
+bool serves_alone_under_lease(const StatusReply& status) {
+  return std::ranges::none_of(status.pools(), &control::v1::PoolStatus::may_run_on_partner) &&
+         std::ranges::any_of(status.pools(), &control::v1::PoolStatus::leased);
+}
+
 void check_partner(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
   const std::string& partner = status.partner();
   if (const std::string& problem = status.partner_status().problem(); !problem.empty())
@@ -70,6 +75,10 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   const PartnerTrouble& trouble = trouble_of(status);
   Finding finding{trouble.verdict == Verdict::unproven ? "key" : "partner", trouble.cannot_take_over ? partner : "",
                   sentence, run_on(trouble.on_partner ? partner : status.node(), trouble.command, trouble.before)};
+  if (trouble.verdict == Verdict::unreachable && serves_alone_under_lease(status))
+    finding.next_step =
+        run_on(status.node(), "hapair confirm-down " + partner,
+               "check its power and its links. The pools here depend on their leases; if it is off and will stay off");
   if (trouble.verdict == Verdict::unreachable && facts.partner_stays_off) {
     finding.text += ", and its power is off";
     finding.next_step = "switch " + partner + " on";

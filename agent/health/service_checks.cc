@@ -9,6 +9,7 @@
 #include "agent/health/replication_checks.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::agent {
 namespace {
@@ -74,6 +75,9 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
       if (held_by_apply(status) && service.node != status.node())
         return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
                                kFinishApply, name});
+      if (service.node == status.node() && pool.leased() &&
+          status.partner_status().verdict() == heartbeat::Verdict::unreachable)
+        return findings.alarm({"pool", "", name + " waits for the renewal of its lease", advice, name});
       if (service.node == status.node())
         return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
       if (pool.stopped())

@@ -114,8 +114,10 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
     if (!no_fence.empty()) findings.block({"fencing", node, node + " cannot take over: " + no_fence, repair});
     return;
   }
+  // The owner offers a lease, so the cause is usually on its side.
   const std::string inspect =
-      run_on(node, mailbox ? "hapair mailbox check" : "corosync-quorumtool", "wait a moment; if this lasts");
+      run_on(node == status.node() ? status.partner() : status.node(),
+             mailbox ? "hapair mailbox check" : "corosync-quorumtool", "wait a moment; if this lasts");
   for (const std::string& pool : taker.unleased) {
     if (no_fence.empty()) {
       findings.warn({"leases", node, fmt::format("{} has no lease, so {} can take it over only by fencing", pool, node),

@@ -236,6 +236,16 @@ class PartnerDown(Jobs):
         self.wait_pools("alpha", {"pool-a": ("alpha", "serving"), "pool-b": ("beta", "serving")})
         self.assert_applied("beta")
 
+    def test_a_confirmation_that_takes_no_pool_allows_the_change(self):
+        self.set_up_pair()
+        self.power_off("beta")
+        self.set_power("beta", "on")
+        wait_until(lambda: "nothing had to move" in self.pair.run("alpha", "hapair", "confirm-down", "beta",
+                                                                  "--wait").stdout, "beta is confirmed down")
+        self.edit("alpha", '"pair":', '"giveback": {"stable_ms": 5000}, "pair":')
+        self.hapair("alpha", "apply", "--partner-down")
+        self.local("alpha", "standby", "off", "beta", "--ignore-vetoes")
+
     def test_an_operator_s_standby_remains(self):
         self.set_up_pair()
         self.local("beta", "standby", "on", "--wait")
@@ -245,6 +255,8 @@ class PartnerDown(Jobs):
                    "the change is accepted", lambda: self.output)
         self.power_on("beta")
         wait_until(lambda: self.next_steps("beta") == {"run on alpha: hapair apply"}, "beta is back", self.details)
+        for node, verb in itertools.product(NUMBERS, ("on", "off")):
+            self.assertIn("run on alpha: hapair apply", self.local(node, "standby", verb, "beta", status=1).stderr)
         self.hapair("alpha", "apply")
         self.assertEqual(self.next_steps("alpha"), {"run: hapair standby off beta"})
 

@@ -18,6 +18,10 @@ bool can_be_claimed(const PoolMachine& pool) {
   return pool.awaits_lease() || pool.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released);
 }
 
+bool is_taken(const EngineState& view, PoolIndex pool) {
+  return can_be_claimed(view.pools[pool]) && !view.inhibitions.bars(pool) && view.copies.eligible(pool);
+}
+
 std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   const auto& [view, out, driver, now, command] = call;
   if (command.partner != view.config.partner.view()) return out.render(msg::NotThePartner{command.partner});
@@ -27,10 +31,13 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   const bool overridden = unproven && command.force;
   if (view.partner.verdict() != Verdict::unreachable && !overridden)
     return out.render(msg::MayHavePower{view.partner.verdict(), unproven});
-  if (view.strain.factor > 1) return out.render(msg::StrainHidesPartner{view.strain.fact});
+  // Held writes or a hung mailbox disk cause I/O pressure that may last until the confirmation.
+  if (view.strain.factor > 1 && view.strain.cause != heartbeat::StrainCause::io)
+    return out.render(msg::StrainHidesPartner{view.strain.fact});
   const Duration silent = now - view.partner.assessment().since;
-  if (silent < view.config.policy.beats_end || (view.partner.runs(now) && !overridden))
-    return out.render(msg::SilenceTooShort{silent, view.config.policy.beats_end});
+  const Duration needed = view.config.policy.beats_end * view.strain.factor;
+  if (silent < needed || (view.partner.runs(now) && !overridden))
+    return out.render(msg::SilenceTooShort{silent, needed});
   // After a takeover by lease, the confirmation still frees this node from its leases and allows --partner-down.
   std::optional<std::string> refusal;
   if (view.partner.proven_down()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
@@ -49,17 +56,19 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
   const auto& [view, out, driver, now, command] = call;
   if (auto why = confirmation_refusal(call)) return std::unexpected(std::move(*why));
   const std::uint64_t decision = out.new_decision();
-  out.log(now, decision, msg::ConfirmedDown{command.by});
+  bool takes_pools = false;
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) takes_pools |= view.pools[i].claims() || is_taken(view, i);
+  out.log(now, decision, msg::ConfirmedDown{command.by, takes_pools});
   partner.confirm_down(command.by);
   const PoolEvent event =
       partner.verdict() == Verdict::unreachable ? PoolEvent::operator_takeover : PoolEvent::operator_force;
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     driver.clear_failure(i);
     if (view.pools[i].claims()) driver.join_decision(i, decision);
-    if (can_be_claimed(view.pools[i]) && !view.inhibitions.bars(i) && view.copies.eligible(i))
-      driver.fire(now, i, Trigger{event, decision});
+    if (is_taken(view, i)) driver.fire(now, i, Trigger{event, decision});
   }
-  return CommandReply{true, out.render(msg::ConfirmationAccepted{}), decision};
+  // A caller waits for the pools of the decision that it is told.
+  return CommandReply{true, out.render(msg::ConfirmationAccepted{takes_pools}), takes_pools ? decision : 0};
 }
 
 }  // namespace hapair::agent

@@ -271,13 +271,13 @@ std::string SilenceTooShort::render(const Names& names) const {
 }
 
 Message ConfirmedDown::render(const Names& names) const {
-  return {
-      Severity::warning, "confirmed-down",
-      fmt::format("{} confirmed manually that {} is down; taking over its pools without fencing", by, names.partner)};
+  return {Severity::warning, "confirmed-down",
+          fmt::format("{} confirmed manually that {} is down{}", by, names.partner,
+                      takes_pools ? "; taking over its pools without fencing" : "")};
 }
 
 std::string ConfirmationAccepted::render(const Names& names) const {
-  return fmt::format("{} is confirmed down; taking over its pools", names.partner);
+  return fmt::format("{} is confirmed down{}", names.partner, takes_pools ? "; taking over its pools" : "");
 }
 
 std::string ReasonTooLong::render(const Names& /*names*/) const {

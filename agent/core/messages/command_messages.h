@@ -149,10 +149,12 @@ struct SilenceTooShort {
 
 struct ConfirmedDown {
   std::string_view by{};
+  bool takes_pools = true;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
 struct ConfirmationAccepted {
+  bool takes_pools = true;
   [[nodiscard]] std::string render(const Names& names) const;
 };
 

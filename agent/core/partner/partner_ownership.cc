@@ -40,6 +40,10 @@ void PartnerOwnership::note_asking_boot(PoolIndex pool, PoolState state) {
 bool PartnerOwnership::partner_holds(PoolIndex pool, PoolState state) const {
   const PartnerPool& theirs = *partner_.pool(pool);
   const PoolDurable& mine = store_.wanted(pool);
+  // A silent partner's last status may be from before this node took the pool and stopped it.
+  if (state == PoolState::unsettled && !partner_.responds() && mine.owner == config_.self &&
+      theirs.state == PoolState::serving && theirs.epoch < mine.epoch)
+    return false;
   if (may_run(theirs)) return true;
   if (theirs.state == PoolState::claiming || theirs.state == PoolState::fencing) return true;
   // Both ask at once: the newer ownership goes first, then the home node.

@@ -82,8 +82,15 @@ NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
               : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way)};
 }
 
+bool last_fence_failed(const EngineState& view) {
+  return view.history.last() && view.history.last()->result != FenceResult::confirmed;
+}
+
 bool fence_has_failed(const EngineState& view, PoolIndex pool) {
-  return view.fence.failing() || (view.pools[pool].in(PoolState::fencing) && view.fence.attempt() > 1);
+  const bool unrepaired = view.fence.devices_broken() && last_fence_failed(view) &&
+                          view.partner.verdict() == Verdict::unreachable &&
+                          wants_fence(view.rules.decide(view.lifecycle.last_step(), pool));
+  return view.fence.failing() || (view.pools[pool].in(PoolState::fencing) && (view.fence.attempt() > 1 || unrepaired));
 }
 
 // Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
@@ -104,8 +111,7 @@ NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
 
 // Suggests confirm-down after a failed fence, because every fence device may have failed with the partner.
 std::string way_without_a_fence(const EngineState& view) {
-  const bool failed = view.history.last() && view.history.last()->result != FenceResult::confirmed;
-  if (!failed || view.partner.verdict() != Verdict::unreachable) return {};
+  if (!last_fence_failed(view) || view.partner.verdict() != Verdict::unreachable) return {};
   return fmt::format(
       "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",
       view.config.partner.view());

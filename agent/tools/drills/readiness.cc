@@ -101,7 +101,8 @@ void check_fences(const Json& status, std::uint32_t least, std::vector<Point>& p
   if (left == status.end() || !left->is_number_unsigned()) return;
   const std::string node = text(status, "node");
   const std::string partner = text(status, "partner");
-  add(points, fmt::format("{} can still fence {} automatically", node, partner), left->get<std::uint32_t>() >= least,
+  add(points, fmt::format("{} can still fence {} automatically{}", node, partner, least > 1 ? " after this drill" : ""),
+      left->get<std::uint32_t>() >= least,
       fmt::format("automatic fences left for {} within fencing.limit_within_ms: {}{}; wait, or raise fencing.limit",
                   node, left->get<std::uint32_t>(), least > 1 ? ", and this drill would use one" : ""));
 }

@@ -70,6 +70,7 @@ ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const G
   }
   report.add_note(fmt::format("The disks of {} have {} on {}, and {} on {}.", options.pool, bytes_text(bytes[0]),
                               nodes[0].name(), bytes_text(bytes[1]), nodes[1].name()));
+  if (bytes[0] != bytes[1] && pool->has_replication()) report.add_note("The smaller disk limits the pool.");
   return report.finish(std::nullopt, {});
 }
 

@@ -106,9 +106,11 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
   // An older hapaird does not report whether the pool may run on the partner.
   const bool certain = found->has_may_run_on_partner() && !found->may_run_on_partner();
-  return Outcome{certain, fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(),
-                                      status.partner_status().verdict(),
-                                      certain ? "learns of it when it returns" : "may be running it")};
+  return Outcome{
+      certain,
+      fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(), status.partner_status().verdict(),
+                  certain ? "learns of it when it returns"
+                          : "may be running it. If it is powered off, run: hapair confirm-down " + status.partner())};
 }
 
 Judgement judge_standby(const StatusReply& status, const std::string& node, bool on) {

@@ -35,6 +35,15 @@ TEST_F(EngineObeys, no_word_that_the_partner_is_down_while_this_node_is_strained
   EXPECT_TRUE(command(OperatorCommand::Kind::confirm_down).accepted);
 }
 
+TEST_F(EngineObeys, io_pressure_does_not_prevent_a_confirmation) {
+  settle();
+  step(LocalStrained{{heartbeat::StrainCause::io, 4, 2.0, "I/O pressure"}});
+  verdict(Verdict::unreachable);
+  EXPECT_FALSE(command(OperatorCommand::Kind::confirm_down).accepted);
+  now_ += seconds(60);
+  EXPECT_TRUE(command(OperatorCommand::Kind::confirm_down).accepted);
+}
+
 TEST_F(EngineObeys, no_word_that_the_partner_is_down_once_it_was_seen_again) {
   settle();
   verdict(Verdict::unreachable);

@@ -113,6 +113,16 @@ TEST_F(PairHealth, DoesNotBlameTheBmcOfAServerThatMayLackPower) {
             std::set<std::string>{"restore the power and network of beta, then run on alpha: hapair fence test"});
 }
 
+TEST_F(PairHealth, SaysThatASurvivorDependsOnItsLease) {
+  status_.mutable_partner_status()->set_verdict("unreachable");
+  const auto says = [this](const char* words) { return assess_health(status_, {}).DebugString().contains(words); };
+  pool().set_leased(true);
+  EXPECT_TRUE(says("hapair confirm-down beta"));
+  pool().set_state("probing");
+  pool().set_may_be_held(true);
+  EXPECT_TRUE(says("tank waits for the renewal of its lease"));
+}
+
 TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
   status_.mutable_ccm()->add_rails()->set_handshake("idle");
   EXPECT_EQ(answer(), "warning links");
