@@ -82,16 +82,29 @@ void create_datasets(const std::string& pool, NewStorage& storage) {
   }
 }
 
+// A whole disk's path leads to its first partition, but ZFS can relabel it only under the name without that suffix.
+std::string expandable_path(const std::string& path, const std::vector<std::string>& short_names) {
+  const std::string folder = path.substr(0, path.rfind('/') + 1);
+  for (const char* suffix : {"", "-part1", "p1", "1"}) {
+    const auto name =
+        std::ranges::find_if(short_names, [&](const std::string& each) { return folder + each + suffix == path; });
+    if (name != short_names.end()) return folder + *name;
+  }
+  return path;
+}
+
 // A disk that is offline stays so. Cache disks and spares, which are listed last, cannot be expanded.
 Checked expand_zfs_pool(const std::string& pool, Growth& growth) {
   const std::vector<std::string> size{"zpool", "list", "-Hp", "-o", "size", "--", pool};
   const auto old_bytes = number_from(size);
   const auto words = words_from({"zpool", "status", "-P", "--", pool});
   if (!old_bytes || !words) return std::unexpected(words ? old_bytes.error() : words.error());
+  const auto short_names = words_from({"zpool", "status", "--", pool});
+  if (!short_names) return std::unexpected(short_names.error());
   for (auto word = std::ranges::find(*words, "CKSUM"); words->end() - word > 1; ++word) {
     if ((*word == "cache" || *word == "spares") && word[1].starts_with('/')) break;
     if (!word->starts_with('/') || word[1] != "ONLINE") continue;
-    if (const auto done = words_from({"zpool", "online", "-e", pool, *word}); !done)
+    if (const auto done = words_from({"zpool", "online", "-e", pool, expandable_path(*word, *short_names)}); !done)
       return std::unexpected(done.error());
   }
   if (const auto done = words_from({"zpool", "sync", pool}); !done) return std::unexpected(done.error());
