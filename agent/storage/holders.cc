@@ -12,6 +12,7 @@
 
 #include "agent/storage/holder_names.h"
 #include "agent/storage/resolver.h"
+#include "agent/storage/tool_reports.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -92,7 +93,7 @@ class HolderSearch {
     const std::optional<Usage> usage = Usage::parse(item);
     if (!usage) return fmt::format("\"{}\" cannot be checked", item);
     if (usage->kind == Usage::Kind::active_volumes) return active_volume(usage->name);
-    if (usage->kind == Usage::Kind::zfs_pool && ::access(("/proc/spl/kstat/zfs/" + usage->name).c_str(), F_OK) == 0)
+    if (usage->kind == Usage::Kind::zfs_pool && is_zfs_pool_imported(usage->name))
       return "the ZFS pool " + usage->name + " is imported";
     const std::optional<BlockDevice> device = resolver_.device_of(*usage);
     if (usage->kind == Usage::Kind::md_array && device && is_assembled_array(*device))

@@ -140,7 +140,7 @@ Members members_of_volume_group(const std::string& group, Duration wait_limit) {
 }
 
 Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope) {
-  if (::access(("/proc/spl/kstat/zfs/" + pool).c_str(), F_OK) == 0) {
+  if (is_zfs_pool_imported(pool)) {
     const Answer output = ask(ToolQuery{ToolQuery::Kind::zfs_disks, pool}.words(), wait_limit);
     if (!output) return {.gap = output.error()};
     Members members;

@@ -8,6 +8,8 @@
 namespace hapair::agent {
 namespace {
 
+constexpr const char* kZfsStatistics = "/proc/spl/kstat/zfs/";
+
 // Resolves the path now, because the names of disks can change.
 void add_member(const std::string& path, Locations& disks, Resolver& resolver) {
   const std::optional<BlockDevice> device = path.starts_with("/dev/") ? BlockDevice::at(path) : std::nullopt;
@@ -103,12 +105,16 @@ std::vector<ToolQuery> disk_queries(const Usages& usages) {
   return queries;
 }
 
+// The pool's folder can outlive an export, with the statistics of a volume that udev had open.
+bool is_zfs_pool_imported(const std::string& pool) {
+  return ::access((kZfsStatistics + pool + "/state").c_str(), F_OK) == 0;
+}
+
 std::vector<ToolQuery> zfs_queries(const Usages& usages) {
-  const std::string imported = "/proc/spl/kstat/zfs/";
   std::vector<ToolQuery> queries;
-  if (::access(imported.c_str(), F_OK) != 0) return queries;
+  if (::access(kZfsStatistics, F_OK) != 0) return queries;
   for (const std::string& pool : containers_in(usages, "zfs/")) {
-    if (::access((imported + pool).c_str(), F_OK) != 0) continue;
+    if (!is_zfs_pool_imported(pool)) continue;
     queries.push_back({ToolQuery::Kind::zfs_disks, pool});
     queries.push_back({ToolQuery::Kind::zfs_sync, pool});
   }

@@ -35,6 +35,7 @@ struct ToolQuery {
 // are imported on this node.
 std::vector<ToolQuery> disk_queries(const Usages& usages);
 std::vector<ToolQuery> zfs_queries(const Usages& usages);
+bool is_zfs_pool_imported(const std::string& pool);
 // Runs all of those queries, and waits for them.
 ToolReports ask_tools(const Usages& usages);
 

@@ -52,6 +52,13 @@ class ScratchMirror:
             "grep -qs pipe /proc/$(pgrep -f '^zfs send')/task/*/stack")[0] == 0, 60)
         expect(self.codes("stop", "monitor", "start") == [0, NOT_RUNNING, 0], "a stop ends a running send")
 
+    def check_leftover_statistics(self):
+        """An export that races with udev leaves a volume's statistics behind. This imitates that result."""
+        check = "hapaird --check-storage zfs-pool:extra"
+        expect("is imported" in self.server.run(check)[1], "an imported pool is in use")
+        self.must("unshare --mount sh -ec 'mount -t tmpfs none /proc/spl/kstat/zfs; mkdir /proc/spl/kstat/zfs/extra; "
+                  f"touch /proc/spl/kstat/zfs/extra/objset-0x101; {check}'")
+
     def check_lost_disks(self):
         self.connect(5)
         self.wait_state("DEGRADED")
@@ -69,4 +76,5 @@ def check_zfs_faults(server):
     mirror = ScratchMirror(server)
     mirror.check_smb()
     mirror.check_backup()
+    mirror.check_leftover_statistics()
     mirror.check_lost_disks()
