@@ -7,10 +7,28 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include <functional>
 #include "agent/base/os/named_network.h"
 #include "ccm/base/lock_file.h"
 
 namespace hapair::files {
+namespace {
+
+// Repeats a failed attempt on each processor until one succeeds. Returns the last problem.
+std::string on_any_processor(const std::function<std::string()>& attempt) {
+  std::string problem = attempt();
+  cpu_set_t allowed;
+  if (problem.empty() || ::sched_getaffinity(0, sizeof allowed, &allowed) != 0) return problem;
+  for (std::size_t processor = 0; processor < CPU_SETSIZE && !problem.empty(); ++processor) {
+    cpu_set_t one{};
+    CPU_SET(processor, &one);
+    if (::sched_setaffinity(0, sizeof one, &one) == 0) problem = attempt();
+  }
+  ::sched_setaffinity(0, sizeof allowed, &allowed);
+  return problem;
+}
+
+}  // namespace
 
 ServerNamespaces::ServerNamespaces(const std::string& kind, const std::string& name)
     : name_(name),
@@ -45,13 +63,22 @@ void ServerNamespaces::create(const std::string& owner, Changes& changes) const 
   ::umount2((handle_ + ".uts").c_str(), MNT_DETACH);  // of a start that was killed
   for (const char* suffix : {".uts", ".mnt"}) changes.write(handle_ + suffix, "");
   changes.write(handle_ + ".owner", owner);
-  if (changes.ok()) changes.check(::unshare(CLONE_NEWNS | CLONE_NEWUTS), "create the namespaces");
-  if (!changes.ok()) return;
+  // A namespace can only be bound from one with a lower ID. Linux 6.18 has a range of IDs for each processor, so in a
+  // container only some processors give an ID that is high enough.
+  if (changes.ok()) changes.fail(on_any_processor([this] { return create_handles(); }));
+}
+
+std::string ServerNamespaces::create_handles() const {
+  Changes changes;
+  changes.check(::unshare(CLONE_NEWNS | CLONE_NEWUTS), "create the namespaces");
+  if (!changes.ok()) return changes.problem();
   changes.check(::mount(nullptr, "/", nullptr, MS_SLAVE | MS_REC, nullptr), "separate the mounts from the node's");
   const Set created = open_set("/proc/self/ns/net", "/proc/self/ns/");
   leave(changes);
   changes.bind("/proc/self/fd/" + std::to_string(created[1].get()), handle_ + ".uts");
   changes.bind("/proc/self/fd/" + std::to_string(created[2].get()), handle_ + ".mnt");
+  if (!changes.ok()) ::umount2((handle_ + ".uts").c_str(), MNT_DETACH);
+  return changes.problem();
 }
 
 void ServerNamespaces::enter(Changes& changes) const {

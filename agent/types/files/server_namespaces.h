@@ -31,6 +31,7 @@ class ServerNamespaces {
   using Set = std::array<Fd, 3>;  // network, UTS and mounts
   static Set open_set(const std::string& network, const std::string& prefix);
   static void enter_set(const Set& set, Changes& changes);
+  [[nodiscard]] std::string create_handles() const;  // returns the problem
 
   std::string name_;
   std::string folder_;
