@@ -11,6 +11,7 @@
 #include "agent/config/dashboard_config.h"
 #include "agent/config/fence_config.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::agent {
 namespace {
@@ -27,11 +28,12 @@ bool has_passwords(const nlohmann::json& value) {
 void check_mode(const std::string& path, bool secret, std::vector<Exposure>& found) {
   struct stat info{};
   if (::stat(path.c_str(), &info) != 0 || (S_ISDIR(info.st_mode) && (info.st_mode & S_ISVTX) != 0)) return;
+  const std::string word = shell_quoted(path);
   const bool group_writes = (info.st_mode & S_IWGRP) != 0 && info.st_gid != ::getegid();
   if ((info.st_mode & S_IWOTH) != 0 || group_writes || (info.st_uid != 0 && info.st_uid != ::geteuid()))
-    found.push_back({"other accounts can change " + path, "run: chown root " + path + " && chmod go-w " + path});
+    found.push_back({"other accounts can change " + path, "run: chown root " + word + " && chmod go-w " + word});
   if (secret && (info.st_mode & S_IROTH) != 0)
-    found.push_back({"every account can read the passwords in " + path, "run: chmod o-r " + path});
+    found.push_back({"every account can read the passwords in " + path, "run: chmod o-r " + word});
 }
 
 }  // namespace

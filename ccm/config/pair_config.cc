@@ -20,6 +20,7 @@
 
 #include "ccm/base/core_dumps.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::ccm {
 namespace {
@@ -354,7 +355,7 @@ std::expected<PairKeys, std::string> load_keys(const std::string& file) {
     std::array<char, 8> mode{};
     std::snprintf(mode.data(), mode.size(), "%04o", static_cast<unsigned>(st.st_mode & 07777));
     return std::unexpected("key_file " + file + ": found mode " + mode.data() +
-                           ", which others can read or write; allowed: 0600 or 0400 (chmod 600 " + file +
+                           ", which others can read or write; allowed: 0600 or 0400 (chmod 600 " + shell_quoted(file) +
                            "; also replace the key, because it may have been exposed)");
   }
   if (st.st_uid != 0 && st.st_uid != ::geteuid()) {

@@ -5,6 +5,7 @@ usage: apply_test.py BUILD_FOLDER [TEST...]"""
 import itertools
 import json
 import signal
+import shlex
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -36,8 +37,8 @@ class Servers(unittest.TestCase):
     def hapair(self, node, *words, status=0):
         done = self.pair.run(node, "hapair", *words, *self.pair.via)
         self.output += done.stdout + done.stderr
-        if status is not None:
-            self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        if status not in (None, done.returncode):
+            self.fail(f"exit status {done.returncode}, not {status}:\n{done.stdout}{done.stderr}{self.details()}")
         return done
 
     def pool(self, name, home, number):
@@ -276,6 +277,10 @@ class Interruptions(Servers):
         self.assertEqual(self.pair.run("alpha", "hapair", *words, "--link", "10.88.0.1=10.88.0.2").returncode, 0)
         self.assertGreater(self.interrupt_everywhere("alpha", "apply"), 5)
         self.assertEqual(self.pair.run("beta", "cat", PASSWORD_FILE).stdout, PASSWORD)
+        advice, = (each["next_step"] for each in self.pair.ask("alpha", "health")["findings"]
+                   if each["check"] == "security")
+        self.assertEqual(shlex.split(advice), ["run:", "chmod", "o-r", PASSWORD_FILE])
+        self.pair.run("alpha", "chmod", "o-r", PASSWORD_FILE)
         self.assert_applied("alpha")
 
     def test_a_change_of_all_link_addresses(self):

@@ -5,6 +5,7 @@
 #include <vector>
 #include "agent/types/files/settings.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::block {
 
@@ -22,7 +23,7 @@ std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) 
   const auto text = read_file(path, 4096);
   if (!text) return std::unexpected(text.error());
   if (struct stat info{}; ::stat(path.c_str(), &info) != 0 || (info.st_mode & (S_IRWXG | S_IRWXO)) != 0)
-    return std::unexpected(path + " can be read by other users; run: chmod 600 " + path);
+    return std::unexpected(path + " can be read by other users; run: chmod 600 " + shell_quoted(path));
   const std::vector<std::string> lines =
       files::entries_of(text->substr(text->starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
   std::vector<std::string> words;

@@ -7,6 +7,7 @@
 #include "agent/types/address/address_setup.h"
 #include "agent/types/block/block_setup.h"
 #include "agent/types/iscsi/chap_file.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {

@@ -6,6 +6,7 @@
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/nfs/nfs_exports.h"
 #include "agent/types/setup/type_setup.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {

@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 #include "agent/types/address/address_setup.h"
 #include "agent/types/block/block_setup.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <nlohmann/json.hpp>
 
-#include "agent/types/config_words.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -17,13 +16,6 @@ Taken<std::string> take_path(std::string_view text) {
   const bool plain = text.starts_with('/') && text.find_first_of("\n\r") == std::string_view::npos;
   if (!plain) return std::unexpected(not_allowed(text, "an absolute path"));
   return std::string(text);
-}
-
-std::string shell_quoted(const std::string& text) {
-  if (letters_and(text, "/._:-")) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
 }
 
 std::string in_json(std::string_view text) {

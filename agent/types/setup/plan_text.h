@@ -17,7 +17,6 @@ Checked about_key(const std::string& key, const auto& taken) {
   return taken ? Checked() : std::unexpected(key + ": " + taken.error());
 }
 
-std::string shell_quoted(const std::string& text);
 // An IPv6 address in brackets. Other text is returned as it is.
 inline std::string in_brackets(const std::string& address) {
   return address.contains(':') ? "[" + address + "]" : address;

@@ -6,6 +6,7 @@
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/setup/type_setup.h"
 #include "agent/types/smb/smb_settings.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {
