@@ -15,6 +15,7 @@ DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pa
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
+CHAOS_SEEDS = {"": (2, 3, 4, 5), "linux-image-6.12-amd64": (1, 6, 7, 8)}  # by kernel
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
 
@@ -46,6 +47,10 @@ def full_vm_stages() -> list[Stage]:
         *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),
         *in_parts("vm-drbd-layers", "LVM and ZFS on DRBD, beside a reserved pool", "drbd --setup layers", "--case",
                   DRBD_LAYERS),
+        vm("vm-year", "an administrator's jobs, from the first drill to a restore", "year --preset packages"),
+        vm("vm-chaos-checks", "each check of the chaos runs finds a seeded fault", "chaos --prove"),
+        *(vm(f"vm-chaos-{seed}", "random faults and commands", f"chaos --seed {seed} --time 45m", kernel=kernel)
+          for kernel, seeds in CHAOS_SEEDS.items() for seed in seeds),
         vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),
         vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
         vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),

@@ -76,13 +76,6 @@ class DrbdCases:
     def pool_of(self, server):
         return next(pool for pool in self.replicated if pool.home == server.node)
 
-    def reach(self, server):
-        """Returns the option with which its partner runs commands on it."""
-        shell = f"/root/partner_shell 10.9.0.{server.number}"
-        server.must(f"systemctl is-active partner-shell || systemd-run --unit partner-shell {shell}")
-        wait(f"{server.node} answers", lambda: self.partner_of(server).run(f"{shell} true")[0] == 0)
-        return f"--via '{shell}'"
-
     def wait_redundant(self):
         self.pair.wait_home()
         for server in self.lab.servers:
@@ -289,11 +282,10 @@ class DrbdCases:
         """An NVMe pool is added to the running pair, moved and removed."""
         alpha, beta = self.lab.servers
         pool = Pool("fast", "alpha", "nvme", "drbd", "10.9.1.104", disk="/dev/loop7")
-        via = self.reach(beta)
         self.lab.on_servers(lambda server: server.must(
             f"truncate -s {16 if server is alpha else 20}M /root/disk && modprobe loop && "
             f"losetup {pool.disk} /root/disk", LONG_S))
-        show(alpha.must(f"hapair pool add {pool.option().removeprefix('--pool')} {via}", LONG_S))
+        show(alpha.must(f"hapair pool add {pool.option().removeprefix('--pool')}", LONG_S))
         self.lab.on_servers(lambda server: server.must(f"hapair drbd create {pool.name} --yes", LONG_S))
         wait("the larger disk is refused",
              lambda: "is smaller" in beta.run(f"hapair drbd first {pool.name}", LONG_S)[1])
@@ -301,7 +293,7 @@ class DrbdCases:
         self.pair.wait_served(alpha, [pool])
         wait("the new pool moves", lambda: alpha.run(f"hapair pool move {pool.name} beta --wait", LONG_S)[0] == 0)
         expect(pool.name in beta.serves(), "the new pool runs on its second copy")
-        alpha.must(f"hapair pool remove {pool.name} {via}", LONG_S)
+        alpha.must(f"hapair pool remove {pool.name}", LONG_S)
         self.lab.on_servers(lambda server: server.must(
             f"test ! -e /etc/drbd.d/{pool.name}.res && ! drbdsetup status {pool.name}"))
 

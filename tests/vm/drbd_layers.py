@@ -53,7 +53,7 @@ class LayersCases(DrbdCases):
         for server in self.lab.servers:
             old_bytes = os.path.getsize(server.disk_file(pool.name))
             server.qmp("block_resize", device=pool.name, size=old_bytes + GROWTH_BYTES)
-        command = f"hapair pool grow {pool.name} {self.reach(owner)}"
+        command = f"hapair pool grow {pool.name}"
         show(standby.must(command, LONG_S))
         expect(size() > before + GROWTH_BYTES // 4, f"{pool.directory} has grown from {before} to {size()} bytes")
         expect("No volume or file system had to grow" in standby.must(command, LONG_S), "a repetition is harmless")

@@ -103,7 +103,7 @@ class WitnessCases(DrbdCases):
         self.lab.power[victim].plug_in()
         victim.wait_multi_user()
         fence = f"--partner-fence '{self.lab.power[survivor].device}'"  # each node has a file of its own
-        show(survivor.must(f"hapair join {fence} {self.reach(victim)}", LONG_S))
+        show(survivor.must(f"hapair join {fence}", LONG_S))
         for pool in self.pools:
             victim.must(f"hapair drbd create {pool.name} --yes", LONG_S)
 

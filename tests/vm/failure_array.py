@@ -22,6 +22,10 @@ def add_second_path(lab, name, disk):
         "echo 1 >attrib/generate_node_acls && echo 1 >attrib/cache_dynamic_acls && "
         "echo 0 >attrib/demo_mode_write_protect && echo 1 >enable && "
         f"echo 1 | tee {CONFIGFS}/core/*/*/attrib/emulate_write_cache", LONG_S)
+    return join_paths(lab, disk)
+
+
+def join_paths(lab, disk):
     mapped = "/dev/disk/by-id/dm-uuid-mpath-3" + disk.rpartition("0x")[2]
 
     def connect(server):

@@ -94,6 +94,7 @@ class Power:
         self.lab = lab
         self.server = server
         self.on = False
+        self.stays_off = False  # when its QEMU next ends, as after a shutdown
         self.boots = 0
         self.commands = []  # that the BMC has carried out
         self.ended = False
@@ -115,7 +116,10 @@ class Power:
 
     def run(self):
         while not self.ended:
-            if self.on and self.server.pid() is None:
+            ended = self.on and self.server.pid() is None
+            if ended and self.stays_off:
+                self.on = self.stays_off = False
+            elif ended and self.on:
                 self.server.boot(self.lab.kernel, "../initramfs")
                 while self.server.pid() is None and not self.ended:
                     time.sleep(0.01)
@@ -137,6 +141,8 @@ class Power:
             self.server.power_off()
 
     def start_bmc(self):
+        if self.simulator and self.simulator.poll() is None:
+            return
         chassis = self.folder / "chassis"
         chassis.write_text(CHASSIS.format(socket=self.folder / "socket", node=self.server.node))
         chassis.chmod(0o700)
@@ -192,10 +198,14 @@ class FailureLab(StackLab):
         if not self.reservable:
             return {disk: f"/dev/disk/by-id/virtio-{disk}" for disk in disks}
         self.client.must(f"/root/share_disks {ARRAY_ADDRESS} {' '.join(disks)}", LONG_S)
+        return self.log_in(disks)
+
+    def log_in(self, disks):
+        """Connects both servers to the array."""
         luns = [f"/dev/disk/by-path/ip-{ARRAY_ADDRESS}:3260-iscsi-{TARGET}-lun-{lun}" for lun in range(len(disks))]
         self.on_servers(lambda server: server.must(
-            f"iscsiadm -m discovery -t st -p {ARRAY_ADDRESS} && iscsiadm -m node -o update -n node.startup -v automatic"
-            " && systemctl restart open-iscsi", LONG_S))
+            f"iscsiadm -m node -T {TARGET} -p {ARRAY_ADDRESS} -o new && "
+            "iscsiadm -m node -o update -n node.startup -v automatic && systemctl restart open-iscsi", LONG_S))
         for server in self.servers:
             wait(f"{server.node} has the disks", lambda: server.run(f"ls {' '.join(luns)}")[0] == 0)
         return {disk: self.alpha.must(f"find -L /dev/disk/by-id -name 'wwn-*' -samefile {lun}").strip()

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from debian import Root
 from debian_machine import DebianMachine, add_lab, installed, make_initramfs
-from kernel import ROOT, Kernel
+from kernel import ROOT, Kernel, quietly
 from machine import MachineError
 from zfs_module import build_zfs
 
@@ -21,7 +21,7 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramf
             "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
             "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
             "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync "
-            "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools drbd-utils").split()
+            "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools drbd-utils openssh-server").split()
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp nvmet_rdma nvme_rdma "
            "iscsi_tcp sd_mod "
            "iscsi_target_mod target_core_iblock target_core_file "
@@ -34,6 +34,7 @@ DISK_BYTES = 400 << 20
 LONG_S = 400
 NETWORKS = "/etc/systemd/network"
 PORTS_READY = "LAB PORTS READY"
+PACKAGED = "packages"  # in place of a preset
 
 
 def enable_network(root):
@@ -46,6 +47,22 @@ def enable_network(root):
                "break; sleep 1; done; "
                f"echo \"<2>{PORTS_READY}\" >/dev/kmsg'\n[Install]\nWantedBy=systemd-networkd.service\n")
     root.run("systemctl", "enable", "systemd-networkd", "lab-ports")
+
+
+def trust_ssh(root):
+    """Root may log in to every machine. The default key exchange and PAM take seconds under emulation."""
+    root.write("/root/.ssh/config", "StrictHostKeyChecking no\nLogLevel ERROR\nKexAlgorithms curve25519-sha256\n")
+    root.write("/etc/ssh/sshd_config.d/lab.conf", "UsePAM no\n")
+    root.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/root/.ssh/id_ed25519")
+    shutil.copy(root.path("/root/.ssh/id_ed25519.pub"), root.path("/root/.ssh/authorized_keys"))
+
+
+def install_package(root):
+    quietly(f"{ROOT}/deploy/package")
+    package, = Path(ROOT, "build/packages").glob("hapair_*.deb")
+    shutil.copy(package, root.path("/root/hapair.deb"))
+    root.run("dpkg", "--install", "/root/hapair.deb")
+    root.write("/etc/initramfs-tools/conf.d/private", "UMASK=0077\n")  # as hapair-initramfs would
 
 
 class StackMachine(DebianMachine):
@@ -157,17 +174,21 @@ class StackLab:
             with open(self.folder / f"{disk}.img", "wb") as file:
                 file.truncate(DISK_BYTES)
         root = Root(str(self.folder / "root"), self.kernel, [*PACKAGES, *self.more_packages])
-        shutil.copytree(installed(preset, str(self.folder / "installed")), root.folder, dirs_exist_ok=True)
+        if preset == PACKAGED:
+            install_package(root)
+        else:
+            shutil.copytree(installed(preset, str(self.folder / "installed")), root.folder, dirs_exist_ok=True)
         root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
         add_lab(root, self.alpha)
         root.install_modules(*MODULES, *["zfs"] * zfs)
         shutil.move(root.path("/usr/bin/fence_lab"), root.path("/usr/sbin/fence_lab"))
         for name, folder in (("fsync_load", "/root"), ("watch_reconnects", "/root"), ("share_disks", "/root"),
-                             ("partner_shell", "/root"), ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
+                             ("plain_address", "/usr/lib/ocf/resource.d/heartbeat")):
             shutil.copy(Path(ROOT, "tests/vm/guest", name), root.path(folder))
         root.write("/etc/hosts", "127.0.0.1 localhost\n10.9.1.1 alpha\n10.9.1.2 beta\n10.9.1.3 client\n")
         root.write("/etc/resolv.conf", "")
         enable_network(root)
+        trust_ssh(root)
         root.run("systemctl", "disable", "corosync", "pacemaker", "multipathd", "multipathd.socket", "nmbd",
                  "samba-ad-dc", "smbd")
         # multipath-tools stays inactive until a test removes these masks.

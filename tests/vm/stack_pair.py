@@ -25,6 +25,8 @@ class Pool:
     folders: tuple = ()  # for exports
     partitions: int = 0  # each is a LUN or namespace
     layer: str = ""  # lvm or zfs, on top of drbd
+    fstype: str = "xfs"
+    zvol_mb: int = 64
 
     @property
     def on_zfs(self):
@@ -52,7 +54,7 @@ class Pool:
         disk = self.path
         if self.storage == "zfs":
             return (f"modprobe zfs && zpool create {self.name} {disk} && zfs create "
-                    f"{'' if self.has_files else '-V 64M'} {self.name}/data" +
+                    f"{'' if self.has_files else f'-V {self.zvol_mb}M'} {self.name}/data" +
                     f" && chmod 777 {self.directory}" * self.has_files)
         if self.storage == "drbd":
             return "true"
@@ -61,7 +63,7 @@ class Pool:
             commands += [f"vgcreate {self.name} {disk}", f"lvcreate --yes -L 340M -n data {self.name}"]
             disk = f"/dev/{self.name}/data"
         if self.has_files:
-            commands += [f"mkfs.xfs -q {disk}", f"mount {disk} /mnt", "chmod 777 /mnt",
+            commands += [f"mkfs.{self.fstype} -q {disk}", f"mount {disk} /mnt", "chmod 777 /mnt",
                          *(f"mkdir -m 777 /mnt/{name}" for name in self.folders), "umount /mnt"]
         return " && ".join(commands) or "true"
 
@@ -72,6 +74,7 @@ class Pool:
         if self.partitions:
             storage += "-part1" + "".join(f",lun={self.path}-part{n}" for n in range(2, self.partitions + 1))
         directory = f",directory={self.directory}" * (self.has_files and not self.on_zfs)
+        directory += f",fstype={self.fstype}" * bool(directory and self.fstype != "xfs")
         return "--pool " + shlex.quote(f"name={self.name},home={self.home},{storage}{directory},"
                                        f"ip={self.address}/24,service={self.service},{self.settings}")
 
@@ -87,6 +90,7 @@ class StackPair:
         self.nfs_versions = nfs_versions
         self.writers = {}  # by name: the pool and the path on the client
         self.locked = {}  # by name: the path of a locked file on the server
+        self.removed_disks = []  # the client's kernel may report errors for these
 
     def set_up(self, options="--fence fence_lab --partner-fence fence_lab", edits=""):
         """`edits` are arguments of sed. Returns the answer of `hapair init`."""
@@ -123,8 +127,11 @@ class StackPair:
 
     def connect(self):
         for pool, command in zip(self.pools, self.client_commands):
-            {"nfs": self.mount, "smb": self.mount_share}.get(pool.service, self.attach)(pool, command)
+            self.connect_pool(pool, command)
         self.start_writers(self.writers)
+
+    def connect_pool(self, pool, command):
+        {"nfs": self.mount, "smb": self.mount_share}.get(pool.service, self.attach)(pool, command)
 
     def start_writers(self, names):
         targets = [f"{name}={self.writers[name][1]}" for name in names]
@@ -174,12 +181,13 @@ class StackPair:
             raise MachineError(f"the client got I/O errors: {errors}")
         return last
 
-    def wait_writes(self):
+    def wait_writes(self, patience_s=LONG_S):
         def counts():
             last = self.last_lines()
             return [int(last.get(name, [0, 0])[1]) for name in self.writers]
         before = counts()
-        wait("every pool acknowledges writes", lambda: all(now > then + 2 for now, then in zip(counts(), before)))
+        wait("every pool acknowledges writes", lambda: all(now > then + 2 for now, then in zip(counts(), before)),
+             patience_s)
 
     def wait_served(self, server, pools):
         names = {pool.name for pool in pools}
@@ -205,13 +213,13 @@ class StackPair:
             said.append(server.must("sync && hapair reload", 3 * LONG_S))
         return said[0]
 
-    def wait_locks(self, server, pools):
+    def wait_locks(self, server, pools, patience_s=150):
         """The client locks only once, so a lock on the new owner has been reclaimed."""
         for name, (pool, _) in self.writers.items():
             if name in self.locked and pool in pools:
                 inode = f'$(printf %02x:%02x:%d $(stat -c "%Hd %Ld %i" {self.locked[name]}))'
                 held = f'grep -q "WRITE .* {inode} " /proc/locks'
-                wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, 150)
+                wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, patience_s)
 
     def verify(self):
         self.lab.client.must("touch /root/stop")
@@ -222,6 +230,6 @@ class StackPair:
         # The client shares its root image with the servers, so it has an idle NFS server too.
         lines = self.lab.client.run("dmesg | grep -v NFSD: | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
         # Multipath repeats what has failed on one path.
-        paths = self.lab.client.run("ls /sys/block/dm-*/slaves 2>/dev/null | grep ^sd")[1].split()
+        paths = self.lab.client.run("ls /sys/block/dm-*/slaves 2>/dev/null | grep ^sd")[1].split() + self.removed_disks
         complaints = "\n".join(line for line in lines.splitlines() if not any(f"dev {path}," in line for path in paths))
         expect(not complaints, f"the client's kernel reports no I/O error and no lost lock {complaints}".strip())

@@ -1,0 +1,303 @@
+"""What can happen to a pair in a chaos run, and what hapair may do about it."""
+
+import time
+from contextlib import suppress
+
+from failure_array import ALUA_ACTIVE, ALUA_TRANSITIONING, CONFIGFS
+from failures import Failures
+from machine import MachineError
+from stack_lab import LONG_S, wait
+
+
+class Action:
+    needs = ()  # features of the pair
+    kinds = ()  # health may list these as needing an operator
+
+    def __init__(self, lab, node, pool):
+        self.lab = lab
+        self.server = lab.machines[node]
+        self.partner = lab.partner_of(self.server)
+        self.power = lab.power[self.server]
+        self.pool = pool
+
+    def may_go_down(self):
+        """The servers that may be switched off or reset because of it."""
+        return set()
+
+    def begin(self):
+        raise NotImplementedError
+
+    def end(self):
+        """Repairs the fault. Either server may be off."""
+
+    def undo(self):
+        """Runs when both servers are up again."""
+
+
+class NodeFailure(Action):
+    kinds = ("partner-down",)
+
+    def may_go_down(self):
+        return {self.server}
+
+
+class PowerOff(NodeFailure):
+    def begin(self):
+        self.power.switch(False)
+
+
+class Mains(NodeFailure):
+    kinds = ("partner-down", "mains-lost", "standby-copy-lost")
+
+    def begin(self):
+        self.power.pull_cord()
+
+    def end(self):
+        self.power.plug_in()
+
+
+class Reset(NodeFailure):
+    def begin(self):
+        self.server.power_off()
+
+
+class Reboot(NodeFailure):
+    kinds = ("partner-reboots",)
+
+    def begin(self):
+        self.lab.reboot(self.server)
+
+
+class Hang(NodeFailure):
+    """It never resumes, because its watchdog is paused too."""
+
+    def begin(self):
+        self.pid = self.server.pid()
+        Failures.pause(self.server)
+
+    def end(self):
+        if self.server.pid() == self.pid:
+            self.server.power_off()
+
+
+class DaemonHang(NodeFailure):
+    kinds = ("daemon-lost",)
+    unit = "hapaird"
+
+    def begin(self):
+        self.server.must(f"systemctl kill --kill-whom=main --signal=STOP {self.unit}")
+        time.sleep(45)  # longer than takeover.agent_silent_ms
+
+    def end(self):
+        with suppress(MachineError, OSError):
+            self.server.run(f"systemctl kill --kill-whom=main --signal=CONT {self.unit}", 20)
+
+
+class CcmdHang(DaemonHang):
+    kinds = ("ccmd-lost",)
+    unit = "ccmd"
+
+
+class Episode(Action):
+    """It has ended when begin() returns."""
+
+
+class Blackout(Episode):
+    def may_go_down(self):
+        return set(self.lab.servers)
+
+    def begin(self):
+        for power in self.lab.power.values():
+            power.pull_cord()
+        self.power.plug_in()
+        time.sleep(20)
+        self.lab.power[self.partner].plug_in()
+
+
+class Pause(Episode):
+    def begin(self):
+        Failures.pause(self.server)
+        time.sleep(1.5)
+        Failures.pause(self.server, paused=False)
+
+
+class DaemonCrash(Episode):
+    unit = "hapaird"
+
+    def begin(self):
+        self.server.must(f"systemctl kill --kill-whom=main --signal=KILL {self.unit}")
+
+
+class CcmdCrash(DaemonCrash):
+    unit = "ccmd"
+
+
+class ArrayPause(Episode):
+    def begin(self):
+        state = f"tee {CONFIGFS}/core/*/*/alua/default_tg_pt_gp/alua_access_state"
+        self.lab.client.must(f"echo {ALUA_TRANSITIONING} | {state}; sleep 20; echo {ALUA_ACTIVE} | {state}")
+
+
+class ArrayLinkFlap(Episode):
+    def begin(self):
+        self.server.set_ports(False, "rail2")
+        time.sleep(20)
+        self.server.set_ports(True, "rail2")
+
+
+def stall(server, disk, stalled):
+    limits = dict.fromkeys(("bps_rd", "bps_wr", "iops", "iops_rd", "iops_wr"), 0)
+    with suppress(OSError):  # it is off, and the next boot has no limit
+        server.qmp("block_set_io_throttle", device=disk, bps=int(stalled), **limits)
+
+
+class LocalDiskStall(Episode):
+    needs = ("drbd",)
+
+    def begin(self):
+        stall(self.server, self.lab.own_disks[0], True)
+        time.sleep(25)
+        stall(self.server, self.lab.own_disks[0], False)
+
+
+class Split(Action):
+    """The carriers stay up. Without signs of life on a disk, one node has to be fenced."""
+    kinds = ("all-links-lost",)
+
+    def may_go_down(self):
+        if "mailbox" in self.lab.features or self.lab.features & {"reservations", "drbd"} == {"reservations"}:
+            return set()
+        return set([server for server, power in self.lab.power.items() if "off" in power.commands][:1])
+
+    def routes(self, verb):
+        return "; ".join(f"ip route {verb} blackhole 10.9.{subnet}.{self.partner.number}" for subnet in (0, 1))
+
+    def begin(self):
+        self.server.must(self.routes("add"))
+        time.sleep(30)
+
+    def end(self):
+        with suppress(MachineError, OSError):
+            self.server.run(self.routes("del"), 20)
+
+
+class Defect(Action):
+    """It lasts, and on its own it costs no service."""
+
+
+class LinkCut(Defect):
+    kinds = ("replication-lost",)
+    port = "rail0"
+
+    def begin(self):
+        self.server.set_ports(False, self.port)
+
+    def end(self):
+        with suppress(OSError):
+            self.server.set_ports(True, self.port)
+
+
+class ClientLinkCut(LinkCut):
+    kinds = ()
+    port = "rail1"
+
+
+class BmcLoss(Defect):
+    needs = ("bmc",)
+
+    def begin(self):
+        self.power.stop_bmc()
+
+    def end(self):
+        self.power.start_bmc()
+
+
+class MailboxLoss(Defect):
+    needs = ("mailbox",)
+
+    def begin(self):
+        for server in self.lab.servers:
+            stall(server, "mailbox", True)
+
+    def end(self):
+        for server in self.lab.servers:
+            stall(server, "mailbox", False)
+
+
+class Command(Action):
+    """It runs in the background, so that something else can happen meanwhile."""
+    command = ""
+    reverse = "true"
+
+    def fill(self, text):
+        other = "beta" if self.pool.home == "alpha" else "alpha"
+        client = {"iscsi": "iqn.2026-01.lab:other", "nvme": "nqn.2026-01.lab:other"}.get(self.pool.service, "10.9.1.7")
+        return text.format(node=self.server.node, pool=self.pool.name, other=other, client=client)
+
+    def begin(self):
+        self.server.must(f"touch /run/command.busy; ( (({self.fill(self.command)}); echo status $?; "
+                         "rm /run/command.busy) >/run/command.log 2>&1 &)")
+
+    def output(self):
+        """Waits for the command. Empty after a reboot."""
+        wait(f"{self.fill(self.command)} ends", lambda: self.server.run("test -e /run/command.busy")[0] != 0)
+        return self.server.run("cat /run/command.log 2>/dev/null")[1]
+
+    def undo(self):
+        self.output()
+        reverse = self.fill(self.reverse)
+        wait(f"{reverse} succeeds", lambda: self.server.run(f"({reverse}) >/run/undo.log 2>&1", LONG_S)[0] == 0)
+
+
+class Move(Command):
+    command = "hapair pool move {pool} {other} --wait"
+    reverse = "hapair pool clear {pool}"
+
+
+class ResourceRestart(Command):
+    command = "hapair resource restart {pool}/ip --wait"
+
+
+class Restart(Command):
+    command = "hapair restart"
+
+
+class AddClient(Command):
+    command = "hapair share add {pool} clients={client}"
+    reverse = f"{command} && {command.replace('add', 'remove')}"
+
+
+class KeyRotation(Command):
+    command = reverse = "hapair key rotate"
+
+
+class Hold(Command):
+    """It can prevent a takeover, so it has taken effect before anything else happens."""
+
+
+class Standby(Hold):
+    command = "hapair standby on {node} --wait"
+    reverse = "hapair standby off {node}"
+
+
+class Maintenance(Hold):
+    command = "hapair maintenance on"
+    reverse = "hapair maintenance off"
+
+
+class PoolStop(Hold):
+    command = "hapair pool stop {pool} --wait && hapair pool start {pool} --wait"
+
+
+class PairStop(Hold):
+    command = "hapair pair stop && hapair pair start"
+
+
+ACTIONS = {"power-off": PowerOff, "mains": Mains, "reset": Reset, "reboot": Reboot, "hang": Hang,
+           "hapaird-hang": DaemonHang, "ccmd-hang": CcmdHang, "blackout": Blackout, "pause": Pause,
+           "hapaird-crash": DaemonCrash, "ccmd-crash": CcmdCrash, "array-pause": ArrayPause,
+           "array-link-flap": ArrayLinkFlap, "local-disk-stall": LocalDiskStall, "split": Split, "link-cut": LinkCut,
+           "client-link-cut": ClientLinkCut, "bmc-loss": BmcLoss, "mailbox-loss": MailboxLoss, "move": Move,
+           "resource-restart": ResourceRestart, "restart": Restart, "add-client": AddClient,
+           "key-rotation": KeyRotation, "standby": Standby, "maintenance": Maintenance, "pool-stop": PoolStop,
+           "pair-stop": PairStop}

@@ -1,0 +1,229 @@
+"""The jobs of docs/operations.md, on the pair of Getting started and under clients that never stop writing."""
+
+import re
+import shutil
+import time
+from contextlib import contextmanager
+from dataclasses import replace
+
+import failure_array
+from early_boot import show
+from failure_lab import PASSWORD
+from failures import SHORT_LIMITS, describe
+from install import expect
+from kernel import quietly
+from machine import MachineError
+from site_lab import SiteLab, SitePair, ask, hapair
+from stack_lab import LONG_S, PACKAGED, wait
+from stack_pair import Pool
+
+FILES = Pool("files", "alpha", "nfs", "lvm", "10.9.1.101", folders=("more", "late"), fstype="ext4")
+LUNS = Pool("luns", "beta", "iscsi", "drbd", "10.9.1.103", layer="lvm", settings="clients=iqn.2026-01.lab:client")
+FAST = Pool("fast", "beta", "nvme", "zfs", "10.9.1.104")
+JOBS = ("drills", "shares", "growth", "rolling-reboot", "partner-down", "cold-start", "restore")
+GROWTH_BYTES = 128 << 20
+PASSWORD_FILE = "/etc/hapair/ipmi-password"
+
+
+class YearLab(SiteLab):
+    def __init__(self, folder):
+        super().__init__(folder, (FILES, LUNS, FAST), local_bytes=128 << 20)
+
+    def make_disks(self, preset, disks, zfs):
+        super().make_disks(preset, disks, zfs)
+        for server in self.servers:
+            quietly("cp", "--sparse=always", server.path("disk"), server.path("fresh"))
+
+    def replace_servers(self):
+        """The new ones get the local data disks. The array knows them by other names."""
+        for server in self.servers:
+            self.power[server].switch(False)
+        for server in self.servers:
+            shutil.move(server.path("fresh"), server.path("disk"))
+        self.switch_on(*self.servers)
+        self.on_servers(lambda server: server.must(
+            "sed -i 's/$/-new/' /etc/iscsi/initiatorname.iscsi && systemctl restart iscsid", LONG_S))
+        failure_array.join_paths(self, self.log_in(self.luns)[FILES.name])
+
+
+class Year:
+    def __init__(self, lab, disks):
+        self.lab = lab
+        self.alpha, self.beta = lab.servers
+        self.disks = disks
+        self.pair = SitePair(lab)
+
+    def set_up(self):
+        mapped = failure_array.add_second_path(self.lab, FILES.name, self.disks[FILES.name])
+        self.alpha.put(PASSWORD_FILE, f"{PASSWORD}\n".encode())
+        options = self.lab.fence_options().replace(f"password={PASSWORD}", f"password_file={PASSWORD_FILE}")
+        self.pair.init([replace(FILES, disk=mapped)], options, SHORT_LIMITS)
+
+    def more_pools(self):
+        with self.undisturbed():
+            self.pair.add(LUNS)
+            self.pair.add(replace(FAST, disk=self.disks[FAST.name]))
+
+    def events(self, kind):
+        return [event for server in self.lab.servers for event in server.events() if event["kind"] == kind]
+
+    @contextmanager
+    def undisturbed(self):
+        served = [pool.name for pool in self.pair.pools]
+        before = self.events("resource-stopped")
+        yield
+        stops = [each["text"] for each in self.events("resource-stopped")
+                 if each not in before and each["pool"] in served]
+        expect(not stops, f"no resource was stopped {stops or ''}")
+
+    def drills(self):
+        """beta has no pool yet."""
+        for server in (self.beta, self.alpha):
+            expect("never tested" in server.must("hapair status --verbose"), f"{server.node} has not tested its BMC")
+            # Under emulation, a drill can miss the detection time that it expects.
+            checks = ask(server, "drill run power-off --yes lab").get("checks", [])
+            failed = [each["text"] for each in checks if not each["ok"] and each["name"] != "verdict in time"]
+            expect(checks and not failed, f"the drill on {server.node} has passed {failed or ''}")
+            self.pair.wait_healthy()
+        for server, power in self.lab.power.items():
+            expect("never tested" not in server.must("hapair status --verbose"), f"{server.node} has measured its BMC")
+            expect(power.commands == ["off", "on"], f"{server.node} was switched once")
+            power.commands.clear()
+
+    @contextmanager
+    def shared(self, pool, *settings):
+        """Adds them on one node, and removes them on the other."""
+        setting = ",".join(settings)
+        before = hapair(self.beta, f"share list {pool.name}")
+        expect("Step 1 of" in hapair(self.alpha, f"share add {pool.name} '{setting}'"), "each step is printed")
+        listed = hapair(self.beta, f"share list {pool.name}")
+        expect(all(each.partition("=")[2] in listed for each in settings), "beta lists it")
+        yield
+        hapair(self.beta, f"share remove {pool.name} '{setting}'")
+        expect(self.alpha.must(f"hapair share list {pool.name}") == before, "alpha no longer lists it")
+
+    def exports(self):
+        return self.lab.client.must(f"showmount -e {FILES.address}", LONG_S)
+
+    def add_disk(self, pool, device, *more):
+        client = self.lab.client
+        with self.shared(pool, f"lun={device}", *more):
+            wait("the pool shows the disk", lambda: len(self.pair.client_disks(pool)) == 2)
+            disk = self.pair.client_disks(pool)[1]
+            client.must("iscsiadm --mode session --rescan", LONG_S)
+            write = f"echo added | dd of={disk} bs=4k conv=sync,nocreat oflag=direct"
+            wait("the client writes to it", lambda: client.run(write, LONG_S)[0] == 0)
+        expect(client.run(write, LONG_S)[0] != 0, "the client has lost the disk")
+        expect("added" in self.beta.must(f"head -c 5 {device}"), "its data is kept")
+        name = client.must(f"basename $(realpath {disk})").strip()
+        self.pair.removed_disks.append(name)
+
+    def shares(self):
+        self.beta.must("lvcreate --yes -L 8M -n logs luns && zfs create -V 8M fast/logs && udevadm settle", LONG_S)
+        with self.undisturbed():
+            before = self.exports()
+            with self.shared(FILES, "export=/srv/files/more 10.9.1.7(rw)", "clients=10.9.1.8"):
+                expect("/srv/files/more" in self.exports(), "the client sees the export")
+                expect("10.9.1.8" in hapair(self.alpha, "pool exec files -- exportfs"), "the server has the new client")
+            expect(self.exports() == before, "the client sees the old exports again")
+            self.add_disk(LUNS, "/dev/luns/logs", "clients=iqn.2026-01.lab:web1")
+            self.add_disk(FAST, "/dev/zvol/fast/logs")
+
+    def grow(self, pool, machine, size_command):
+        before = int(machine.must(size_command, LONG_S))
+        self.lab.enlarge(pool.name, GROWTH_BYTES)
+        hapair(self.alpha, f"pool grow {pool.name}")
+        after = int(machine.must(size_command, LONG_S))
+        expect(after > before + GROWTH_BYTES // 2, f"{pool.name} has grown from {before} to {after} bytes")
+        expect("No volume or file system had to grow" in hapair(self.beta, f"pool grow {pool.name}"),
+               "a repetition changes nothing")
+
+    def growth(self):
+        self.alpha.must("fallocate -l $(($(df --output=avail /srv/files | tail -n 1) - 16384))K /srv/files/filler")
+        wait("health warns", lambda: "hapair pool grow files" in self.beta.run("hapair health", LONG_S)[1])
+        expect("free of" in hapair(self.beta, "pool status files"), "the other node shows the free space")
+        with self.undisturbed():
+            self.grow(FILES, self.lab.client, "df --block-size=1 --output=size /mnt/files-v4.2 | tail -n 1")
+            self.grow(LUNS, self.lab.client, "iscsiadm --mode session --rescan >/dev/null; "
+                      f"blockdev --getsize64 {self.pair.client_disks(LUNS)[0]}")
+            self.grow(FAST, self.beta, "zpool list -Hp -o size fast")
+        stored = f"grep -q ^$(blockdev --getsize64 {LUNS.path}) /var/lib/drbd/drbd-minor-*.lkbd"
+        wait("the secondary has stored the size of its disk", lambda: self.alpha.run(stored)[0] == 0, 150)
+        self.lab.enlarge(LUNS.name, 16 << 20)  # the next boot must find DRBD's metadata
+
+    def rolling_reboot(self):
+        for server in self.lab.servers:
+            hapair(server, f"standby on {server.node} --wait")
+            self.lab.reboot(server)
+            self.pair.wait_writes()
+            server.wait_multi_user()
+            hapair(self.lab.partner_of(server), f"standby off {server.node} --wait")
+            self.pair.wait_healthy()
+
+    def partner_down(self):
+        self.lab.shut_down(self.alpha)
+        self.pair.wait_served(self.beta, self.pair.pools)
+        hapair(self.beta, "share add files 'export=/srv/files/late 10.9.1.7(rw)' --partner-down")
+        self.lab.switch_on(self.alpha)
+        for server in self.lab.servers:
+            wait(f"health on {server.node} names one command", lambda: {"run on beta: hapair apply"} == {
+                finding["next_step"] for finding in ask(server, "health").get("findings", [])})
+        time.sleep(15)  # longer than giveback.stable_ms
+        expect(not self.alpha.serves(), "alpha serves nothing from its old file")
+        hapair(self.beta, "apply")
+        self.pair.wait_healthy()
+        expect("/srv/files/late" in self.exports(), "alpha serves the new export")
+
+    def cold_start(self):
+        before = self.events("pool-serving")
+        hapair(self.beta, "pair stop")
+        self.lab.shut_down(*self.lab.servers)
+        self.lab.switch_on(self.beta, self.alpha)
+        self.pair.wait_healthy()
+        starts = sorted(each["pool"] for each in self.events("pool-serving") if each not in before)
+        expect(starts == sorted(pool.name for pool in self.pair.pools), f"each pool has started once: {starts}")
+
+    def reservation_keys(self):
+        return {key for disk in self.disks.values()
+                for key in re.findall(r"(?m)^\s+(0x\w+)$", self.alpha.must(f"sg_persist --read-keys {disk}"))}
+
+    def restore(self):
+        hapair(self.alpha, "backup /root/pair.backup")
+        backup = self.alpha.must("base64 -w 0 /root/pair.backup")
+        old_keys = self.reservation_keys()
+        self.lab.replace_servers()
+        expect(old_keys and self.reservation_keys() == old_keys, "the lost servers still hold the disks")
+        self.beta.put("/root/encoded", backup.encode())
+        self.beta.must("base64 -d /root/encoded >/root/pair.backup")
+        hapair(self.beta, "restore /root/pair.backup --yes")
+        self.pair.wait_healthy()
+        expect(not self.reservation_keys() & old_keys, "the old reservations are gone")
+
+    def do(self, job):
+        show(f"=== {job}")
+        getattr(self, job.replace("-", "_"))()
+        self.pair.wait_healthy()
+        self.pair.wait_all_locks()
+        expect(not any(power.commands for power in self.lab.power.values()), "no node was fenced")
+
+    def run(self, jobs):
+        for job in ("set-up", JOBS[0], "more-pools", *JOBS[1:]):
+            if job in jobs or job not in JOBS:
+                self.do(job)
+        self.pair.verify()
+
+
+def scenario(lab, built, given):
+    if given.preset != PACKAGED:
+        built(given.preset, "hapair")
+    site = YearLab(lab.folder)
+    lab.machines = site.machines
+    try:
+        Year(site, site.set_up(given.preset)).run(given.job or JOBS)
+    except MachineError:
+        for server in site.servers:
+            describe(server)
+        raise
+    finally:
+        site.down()
+    return 0
