@@ -76,16 +76,18 @@ def images_of(lab, pool):
     return [machine.disk_file(pool.name) for machine in (lab.servers if pool.storage == "drbd" else [lab.client])]
 
 
-def data_offset_bytes(pool):
-    """LVM puts its first volume after 1 MiB of metadata."""
-    return ("lvm" in (pool.storage, pool.layer)) << 20
+def data_offset_bytes(lab, pool):
+    """LVM aligns its first volume to the disk's preferred size of a request, in whole MiB."""
+    with open(images_of(lab, pool)[0], "rb") as image:
+        start = image.read(64 << 20)
+    return next((offset for offset in range(0, len(start), 1 << 20) if start.startswith(b"XFSB", offset)), 0)
 
 
 def check_file_system(lab, pool):
     """The pool is stopped."""
     volume = lab.folder / "volume"
     quietly("dd", f"if={images_of(lab, pool)[0]}", f"of={volume}", "bs=1M", "conv=sparse", "iflag=skip_bytes",
-            f"skip={data_offset_bytes(pool)}")
+            f"skip={data_offset_bytes(lab, pool)}")
     done = subprocess.run(["xfs_repair", "-n", "-f", volume], capture_output=True, text=True, check=False)
     volume.unlink()
     require(done.returncode == 0, "clean-file-system", f"{pool.name}: {done.stderr[-2000:]}")

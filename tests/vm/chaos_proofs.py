@@ -94,7 +94,7 @@ def prove_final_checks(chaos):
     with found_by("no-lost-lock", chaos, SHORT_PATIENCE_S):  # the writer has ended, and released its lock
         chaos.check_locks()
     chaos.check_disks()
-    free_space_header = chaos_checks.data_offset_bytes(files) + 512
+    free_space_header = chaos_checks.data_offset_bytes(lab, files) + 512
     with damaged(chaos_checks.images_of(lab, files)[0], free_space_header), found_by("clean-file-system", chaos):
         chaos.check_disks()
     with damaged(chaos_checks.images_of(lab, replicated)[1], 1 << 20), found_by("equal-copies", chaos):
