@@ -67,7 +67,7 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
     if (view.pools[i].claims()) driver.join_decision(i, decision);
     if (is_taken(view, i)) driver.fire(now, i, Trigger{event, decision});
   }
-  // A caller waits for the pools of the decision that it is told.
+  // --wait follows the decision in the reply, and would never end if that moves no pool.
   return CommandReply{true, out.render(msg::ConfirmationAccepted{takes_pools}), takes_pools ? decision : 0};
 }
 
