@@ -66,9 +66,19 @@ std::string_view text_of(StrainCause cause) {
   return "unknown";
 }
 
-Strain LocalHealth::judge(const LocalSample& sample) const {
-  Strain worst;
-  const auto consider = [&worst](StrainCause cause, int factor, double extent, std::string fact) {
+bool LocalHealth::Episode::update(Instant now, Strain measured) {
+  if (measured.factor < strain.factor && now - shown_last < kStays) return false;
+  shown_last = now;
+  if (measured.factor == strain.factor && (measured.factor == 1 || measured.extent < kMuchWorse * strain.extent))
+    return false;
+  strain = std::move(measured);
+  return true;
+}
+
+LocalHealth::Measured LocalHealth::judge(const LocalSample& sample) const {
+  Measured measured;
+  const auto consider = [&measured](StrainCause cause, int factor, double extent, std::string fact) {
+    Strain& worst = cause == StrainCause::io ? measured.io : measured.other;
     if (factor > worst.factor || (factor == worst.factor && factor > 1 && extent > worst.extent)) {
       worst = {cause, factor, extent, std::move(fact)};
     }
@@ -87,7 +97,7 @@ Strain LocalHealth::judge(const LocalSample& sample) const {
                 fmt::format("scheduling delay of {:.1f} ms", ms_of(sample.latest)));
   }
   const Duration passed = sample.when - last_->when;
-  if (passed < kWindow) return worst;
+  if (passed < kWindow) return measured;
   const double ticks = risen(last_->all_ticks, sample.all_ticks);
   const double stolen = ticks > 0 ? risen(last_->stolen_ticks, sample.stolen_ticks) / ticks : 0;
   const auto share = [&](const std::optional<Duration>& before, const std::optional<Duration>& now) {
@@ -101,7 +111,7 @@ Strain LocalHealth::judge(const LocalSample& sample) const {
   consider_by(StrainCause::stolen, kStolenShare, stolen, "CPU steal during " + of_the_last(stolen));
   consider_by(StrainCause::memory, kMemoryShare, memory, "memory pressure during " + of_the_last(memory));
   consider_by(StrainCause::io, kIoShare, io, "I/O pressure during " + of_the_last(io));
-  return worst;
+  return measured;
 }
 
 std::optional<Strain> LocalHealth::take(const LocalSample& sample) {
@@ -109,20 +119,20 @@ std::optional<Strain> LocalHealth::take(const LocalSample& sample) {
     last_ = sample;
     return std::nullopt;
   }
-  Strain now = judge(sample);
+  Measured measured = judge(sample);
   latest_ = std::max(latest_, sample.latest);
   if (sample.when - last_->when >= kWindow) {
     last_ = sample;
   } else {
     last_->suspended = sample.suspended;
   }
-  if (now.factor == strain_.factor && (now.factor == 1 || now.extent < kMuchWorse * strain_.extent)) {
-    if (now.factor > 1) shown_last_ = sample.when;
-    return std::nullopt;  // same factor and not much worse: keep the earlier report
-  }
-  if (now.factor < strain_.factor && sample.when - shown_last_ < kStays) return std::nullopt;
-  shown_last_ = sample.when;
-  strain_ = std::move(now);
+  const bool io_changed = io_.update(sample.when, std::move(measured.io));
+  const bool other_changed = other_.update(sample.when, std::move(measured.other));
+  const bool only_io = other_.strain.factor == 1;
+  const int factor = std::max(io_.strain.factor, other_.strain.factor);
+  if (!other_changed && !(io_changed && only_io) && factor == strain_.factor) return std::nullopt;
+  strain_ = only_io ? io_.strain : other_.strain;
+  strain_.factor = factor;
   strain_.latest = std::exchange(latest_, Duration{});
   return strain_;
 }

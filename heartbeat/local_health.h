@@ -4,7 +4,8 @@
 // Failure Detection, DSN-W 2018.
 //
 // An overload stays active for five seconds after its last sample. A new overload with the same timeout factor is
-// reported only if it is four times as bad.
+// reported only if it is four times as bad. I/O pressure is named as the cause only while there is no other,
+// because it is the only one that cannot hide the partner's heartbeats.
 #pragma once
 
 #include <cstdint>
@@ -50,13 +51,26 @@ class LocalHealth {
   [[nodiscard]] const Strain& strain() const { return strain_; }
 
  private:
-  [[nodiscard]] Strain judge(const LocalSample& sample) const;
+  struct Episode {
+    Strain strain;
+    Instant shown_last;
+
+    // Returns whether `strain` has changed.
+    bool update(Instant now, Strain measured);
+  };
+  struct Measured {
+    Strain io;
+    Strain other;
+  };
+
+  [[nodiscard]] Measured judge(const LocalSample& sample) const;
 
   Duration floor_;
   std::optional<LocalSample> last_;
   Strain strain_;
   Duration latest_{};
-  Instant shown_last_;
+  Episode io_;
+  Episode other_;
 };
 
 }  // namespace hapair::heartbeat

@@ -87,6 +87,19 @@ TEST_F(LocalHealthTest, OfIoEverythingMustWaitForHalfTheTime) {
   EXPECT_EQ(strain->cause, StrainCause::io);
 }
 
+TEST_F(LocalHealthTest, IoPressureDoesNotHideAMilderCause) {
+  ASSERT_EQ(second({}, seconds(1)).value().cause, StrainCause::io);
+  const Strain both = second(milliseconds(250), seconds(1)).value();
+  EXPECT_EQ(both.cause, StrainCause::memory);
+  EXPECT_EQ(both.factor, 4);
+}
+
+TEST_F(LocalHealthTest, IoPressureDoesNotKeepAPastCauseActive) {
+  ASSERT_EQ(second({}, seconds(1), 0, {}, seconds(1)).value().cause, StrainCause::late);
+  for (int i = 0; i < 4; ++i) EXPECT_FALSE(second({}, seconds(1)));
+  EXPECT_EQ(second({}, seconds(1)).value().cause, StrainCause::io);
+}
+
 TEST_F(LocalHealthTest, StaysStrainedForFiveSecondsAfterTheLastSign) {
   ASSERT_TRUE(second(milliseconds(250)));
   EXPECT_FALSE(second(milliseconds(250)));
