@@ -24,6 +24,10 @@ class Action:
         """The servers that may be switched off or reset because of it."""
         return set()
 
+    def stops(self, pool):
+        """Whether the pool is meant to be down until undo()."""
+        return False
+
     def begin(self):
         raise NotImplementedError
 
@@ -286,11 +290,19 @@ class Maintenance(Hold):
 
 
 class PoolStop(Hold):
-    command = "hapair pool stop {pool} --wait && hapair pool start {pool} --wait"
+    command = "hapair pool stop {pool} --wait"
+    reverse = "hapair pool start {pool} --wait"
+
+    def stops(self, pool):
+        return pool == self.pool
 
 
 class PairStop(Hold):
-    command = "hapair pair stop && hapair pair start"
+    command = "hapair pair stop"
+    reverse = "hapair pair start"
+
+    def stops(self, pool):
+        return True
 
 
 ACTIONS = {"power-off": PowerOff, "mains": Mains, "reset": Reset, "reboot": Reboot, "hang": Hang,

@@ -47,6 +47,7 @@ class Chaos:
         self.lab = lab
         self.pair = SitePair(lab)
         self.writers = None
+        self.stopped = []  # the pools that a command of this round has stopped
 
     def set_up(self, pools, disks):
         self.pair.init([replace(pool, disk=disks.get(pool.name, "")) for pool in pools],
@@ -61,10 +62,10 @@ class Chaos:
         if reason := excuse(action, health):
             show(f"  service need not return: {reason}")
             with suppress(MachineError):
-                self.pair.wait_writes(UNPROMISED_S)
+                self.pair.wait_writes(UNPROMISED_S, self.stopped)
             return
         with checking("true-health" if isinstance(action, NodeFailure) else "service-returns"):
-            self.pair.wait_writes(self.patience_s)
+            self.pair.wait_writes(self.patience_s, self.stopped)
 
     def settle(self, action, health):
         """Lets an action take its full effect."""
@@ -82,6 +83,7 @@ class Chaos:
         if first is not last and isinstance(first, (Defect, Hold)):
             self.disturb([first], 0)
             first = last
+        self.stopped = [pool for pool in self.pair.pools if any(action.stops(pool) for action in actions)]
         health = ask(last.partner, "health")
         if first is not last:
             first.begin()

@@ -9,7 +9,7 @@
 A step is an action, a node and a pool. The number is the pause between two steps, in seconds."""
 
 import random
-from collections import namedtuple
+from collections import Counter, namedtuple
 from dataclasses import dataclass, field
 
 from chaos_actions import ACTIONS, Action, Command, Defect, Episode, Hold, NodeFailure
@@ -70,8 +70,16 @@ class Schedule:
 
 
 def draw_rounds(schedule, dice):
+    """Prefers the actions that have run least often, because a run has only about 30 rounds."""
+    used = Counter()
+
+    def draw_action(kinds):
+        name = min(schedule.actions(kinds), key=lambda each: (used[each], dice.random()))
+        used[name] += 1
+        return name
+
     while True:
-        steps = tuple(Step(dice.choice(schedule.actions(kinds)), dice.choice(NODES), dice.choice(schedule.pools).name)
+        steps = tuple(Step(draw_action(kinds), dice.choice(NODES), dice.choice(schedule.pools).name)
                       for kinds in dice.choice(SHAPES))
         yield Round(steps, round(dice.uniform(0, 6), 1) * (len(steps) - 1))
 

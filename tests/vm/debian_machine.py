@@ -66,7 +66,7 @@ class DebianMachine(Machine):
     def wait_ready(self):
         self.wait_for("the lab's shell answers", "true")
 
-    def wait_for(self, what, command, patience_s=BOOT_S):
+    def wait_for(self, what, command, patience_s=BOOT_S, pause_s=0.2):
         until = time.monotonic() + patience_s
         while time.monotonic() < until:
             if os.path.exists(self.path("control")) and self.pid() is not None:
@@ -76,12 +76,13 @@ class DebianMachine(Machine):
                         return
                 except (ConnectionError, MachineError):
                     pass
-            time.sleep(0.2)
+            time.sleep(pause_s)
         raise MachineError(f"{self.node}: waited {patience_s} s in vain until {what}; QEMU: {self.text('output')[-500:]!r}; the "
                            f"end of its console: {self.console()[-2500:]}")
 
     def wait_multi_user(self):
-        self.wait_for("multi-user.target is reached", "systemctl is-active --quiet multi-user.target")
+        """Each query takes time from the boot on the machine's only processor."""
+        self.wait_for("multi-user.target is reached", "systemctl is-active --quiet multi-user.target", pause_s=2)
 
     def reached_s(self, unit):
         """When systemd reached it, on the machine's clock."""

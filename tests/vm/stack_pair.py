@@ -181,10 +181,10 @@ class StackPair:
             raise MachineError(f"the client got I/O errors: {errors}")
         return last
 
-    def wait_writes(self, patience_s=LONG_S):
+    def wait_writes(self, patience_s=LONG_S, stopped=()):
         def counts():
             last = self.last_lines()
-            return [int(last.get(name, [0, 0])[1]) for name in self.writers]
+            return [int(last.get(name, [0, 0])[1]) for name, (pool, _) in self.writers.items() if pool not in stopped]
         before = counts()
         wait("every pool acknowledges writes", lambda: all(now > then + 2 for now, then in zip(counts(), before)),
              patience_s)
