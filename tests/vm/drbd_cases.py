@@ -300,7 +300,7 @@ class DrbdCases:
     def adoption(self):
         """Without `disk`, the resource's file belongs to the operator."""
         alpha = self.lab.alpha
-        alpha.must("""sed -E 's/, "disk": "[^"]*", "addresses": "[^"]*"//' /etc/hapair/hapair.json"""
+        alpha.must("""sed -E 's/, "disk": "[^"]*", "addresses": [^}]*//' /etc/hapair/hapair.json"""
                    " >/root/adopted.json && chmod 600 /root/adopted.json && ! grep addresses /root/adopted.json"
                    " && sed -i '/Written by/d' /etc/drbd.d/*.res")
         check = "hapair check /root/adopted.json"
