@@ -100,9 +100,13 @@ void BeatExchange::note_newest(Instant now, const BeatView& beat, PeerIncarnatio
   peer.when = now;
 }
 
+// An authentic heartbeat is acknowledged even if its own acknowledgment is outdated. Otherwise, after an outage, each
+// node could repeat for ever an acknowledgment that the other rejects.
 void BeatExchange::greet(Instant now, const BeatView& beat) {
-  // Acknowledge the latest arrival, whatever its sequence number, so that a replay cannot shut out the real partner.
-  if (beat.incarnation != partner_.incarnation) note_newest(now, beat, greeting_ = {});
+  const bool established = beat.incarnation == partner_.incarnation;
+  if (established && beat.incarnation == greeting_.incarnation && beat.sequence <= greeting_.newest) return;
+  // For another incarnation, the latest arrival counts, so that a replay cannot shut out the real partner.
+  note_newest(now, beat, greeting_ = {});
 }
 
 std::expected<BeatView, BeatRefusal> BeatExchange::take(Instant now, std::span<const std::byte> bytes) {
@@ -136,7 +140,7 @@ void BeatExchange::accept(Instant now, const BeatView& beat, const Answer& answe
     next_past_ = (next_past_ + 1) % kPastIncarnations;
   }
   note_newest(now, beat, partner_);
-  if (greeting_.incarnation == beat.incarnation) greeting_ = {};
+  greeting_ = {};
   made_after_ = answer.sent_at;
   ++counters_.heard;
   // The partner may repeat an old answer. Only a new one measures the round trip.

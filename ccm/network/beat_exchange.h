@@ -109,7 +109,7 @@ class BeatExchange {
   std::uint64_t sequence_ = 0;
   std::array<Instant, kSentKept> sent_at_{};
   PeerIncarnation partner_;   // the established incarnation
-  PeerIncarnation greeting_;  // a new incarnation that has not yet acknowledged this node
+  PeerIncarnation greeting_;  // the last heartbeat without a valid acknowledgment, if no valid one has followed
   PeerIncarnation late_;      // the newest heartbeat that came too late
   std::array<Incarnation, kPastIncarnations> past_incarnations_{};
   std::size_t next_past_ = 0;

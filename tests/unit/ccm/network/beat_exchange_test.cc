@@ -254,6 +254,33 @@ TEST_F(BeatExchanges, answers_to_what_was_never_sent_do_not_count) {
   EXPECT_EQ(refusal(liar.make(now_, {})), BeatRefusal::late);
 }
 
+TEST_F(BeatExchanges, RecoverFromALongOutageThatBeganWithCrossingHeartbeats) {
+  meet();
+  for (int i = 0; i < 10'000; ++i, now_ += milliseconds(10)) {
+    (void)alpha_beats();
+    (void)beta_beats();
+  }
+  meet();
+}
+
+TEST_F(BeatExchanges, RecoverAfterBothHaveAcceptedASlowHeartbeat) {
+  meet();
+  exchange(milliseconds(998));
+  now_ += seconds(2);
+  for (int i = 0; i < 3; ++i) exchange(milliseconds(5));
+  EXPECT_TRUE(heard_by_alpha_ && heard_by_beta_);
+}
+
+// A mailbox disk keeps the last heartbeat of an earlier boot.
+TEST_F(BeatExchanges, ForgetAnEarlierIncarnationOnceThePartnerHasAnswered) {
+  BeatExchange earlier(identity("beta", "alpha", 21), pair_key());
+  ASSERT_EQ(refusal(earlier.make(now_, {})), BeatRefusal::unanswered);
+  (void)beta_.take(now_, alpha_beats());
+  meet();
+  now_ += seconds(2);
+  EXPECT_TRUE(beta_.take(now_, alpha_beats()));
+}
+
 TEST_F(BeatExchanges, survive_a_pause_of_this_node) {
   meet();
   std::vector<Bytes> queued;
