@@ -285,7 +285,7 @@ class Standby(Hold):
 
 
 class Maintenance(Hold):
-    command = "hapair maintenance on"
+    command = "hapair maintenance on --reason chaos"
     reverse = "hapair maintenance off"
 
 
