@@ -61,7 +61,10 @@ void ReplicatedDisk::connect() {
   for (const NodeIndex node : {0UL, 1UL}) {
     Copy& copy = copies_.at(node);
     const Copy& peer = copies_.at(1 - node);
-    if (copy.disk >= Disk::outdated && peer.disk >= Disk::outdated && copy.data < peer.data)
+    // A crashed primary sends its recently written extents to a partner that has not taken over.
+    const bool gets_extents = peer.crashed && peer.disk > Disk::outdated && !copy.crashed && !copy.primary &&
+                              !copy.peer_outdated && copy.data == peer.data;
+    if (copy.disk >= Disk::outdated && peer.disk >= Disk::outdated && (copy.data < peer.data || gets_extents))
       copy.disk = Disk::inconsistent;
   }
   for (Copy& copy : copies_) {
@@ -70,7 +73,7 @@ void ReplicatedDisk::connect() {
     copy.heard_at = world_.now();
     ++copy.connections;
     copy.hold = 0;
-    copy.frozen = false;
+    copy.frozen = copy.crashed = false;
   }
   for (const NodeIndex node : {0UL, 1UL})
     copies_.at(node).peer_outdated = current(node) && copies_.at(1 - node).disk == Disk::inconsistent;
@@ -150,6 +153,7 @@ void ReplicatedDisk::on_power_off(NodeIndex node) {
   copy = {.disk = current(node) ? Disk::consistent : copy.disk,
           .peer_outdated = copy.peer_outdated,
           .diverged = copy.diverged,
+          .crashed = copy.crashed || copy.primary,
           .data = copy.data,
           .heard_at = {}};
 }

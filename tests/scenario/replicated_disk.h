@@ -53,6 +53,7 @@ class ReplicatedDisk {
     Disk disk = Disk::consistent;
     bool peer_outdated = false;
     bool diverged = false;
+    bool crashed = false;    // as primary, and has not connected since
     std::uint64_t data = 0;  // the number of the last write
 
     bool up = false;

@@ -14,14 +14,24 @@ void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     driver_.expire_failures(now, i);
-    // If the pool failed because the partner took its disks, this node is not at fault, so clear the failure.
-    const bool reserved = view_.config.pools[i].reserves_disks;
-    if (reserved && view_.pools[i].failed_here() && view_.ownership.partner_claimed(i)) driver_.clear_failure(i);
+    clear_blameless_failure(i);
     int rounds = 0;
     while (advance(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
     follower_.note_asking_boot(i);
   }
   stops_.escalate(now);
+}
+
+// A failure does not count against this node if the partner has taken its disks, or if its copy was the cause. The
+// copy's own state keeps the pool away for as long as necessary.
+void Reconciler::clear_blameless_failure(PoolIndex pool) {
+  const PoolMachine& machine = view_.pools[pool];
+  if (machine.in(PoolState::acquiring, PoolState::serving)) copy_lapsed_.reset(pool);
+  if (machine.in(PoolState::starting, PoolState::stopping) && !view_.copies.eligible(pool)) copy_lapsed_.set(pool);
+  const bool by_copy = copy_lapsed_[pool] && machine.in(PoolState::elsewhere) && !machine.disk_refused();
+  const bool by_disks = view_.config.pools[pool].reserves_disks && view_.ownership.partner_claimed(pool);
+  if (machine.failed_here() && (by_copy || by_disks)) driver_.clear_failure(pool);
+  if (by_copy) copy_lapsed_.reset(pool);
 }
 
 // Tries the rules in order of precedence, until one changes the pool's state.

@@ -1,6 +1,8 @@
 // After every event, moves each pool on until no more transitions follow from the current facts.
 #pragma once
 
+#include <bitset>
+
 #include "agent/core/flow/claim_driver.h"
 #include "agent/core/flow/partner_follower.h"
 #include "agent/core/flow/pool_driver.h"
@@ -28,6 +30,7 @@ class Reconciler {
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
+  void clear_blameless_failure(PoolIndex pool);
   // Each returns true if the pool's state changed.
   bool advance(Instant now, PoolIndex pool);
   bool follow_lease(Instant now, PoolIndex pool);
@@ -46,6 +49,7 @@ class Reconciler {
   ClaimDriver claims_{view_, out_, driver_};
   PartnerFollower& follower_;
   StopRecovery& stops_;
+  std::bitset<ccm::kMaxPools> copy_lapsed_;  // the copy was not eligible at some time in the last start or stop
 };
 
 }  // namespace hapair::agent
