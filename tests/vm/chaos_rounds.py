@@ -34,6 +34,8 @@ class ChaosLab(SiteLab):
 
 def excuse(action, health):
     """Why service need not return while the fault lasts, by the partner's health before it. Empty if it must."""
+    if not action.kinds and not action.may_go_down():
+        return ""
     if listed := [each["kind"] for each in health["uncovered"] if each["kind"] in action.kinds]:
         return f"health lists {', '.join(listed)} as needing an operator"
     possible = isinstance(action, PowerOff) and health["directions"][0]["possible"]
