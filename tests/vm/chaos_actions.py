@@ -130,6 +130,7 @@ class DaemonCrash(Episode):
 
     def begin(self):
         self.server.must(f"systemctl kill --kill-whom=main --signal=KILL {self.unit}")
+        time.sleep(30)  # a defect must last until a late restart has had its effect
 
 
 class CcmdCrash(DaemonCrash):
