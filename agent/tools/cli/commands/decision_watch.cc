@@ -19,6 +19,12 @@ bool at_rest(const std::string& state) {
 }  // namespace
 
 void DecisionWatch::add(const control::v1::RecordEntry& record) {
+  // Once the partner has had the pool, only the status tells the outcome. It may return the pool within one heartbeat.
+  if (const auto pool = pools_.find(record.pool()); goal_ == Goal::served_by_partner && pool != pools_.end()) {
+    if (pool->second == agent::PoolState::released && field_of(record, "to") == agent::PoolState::acquiring)
+      pool->second = "elsewhere";
+    if (pool->second == agent::PoolState::elsewhere) return;
+  }
   if (record.kind() == event_kind::kVetoesAsked) pools_[record.pool()] = "asked";
   if (record.kind() == event_kind::kVetoed) pools_[record.pool()] = "serving";
   if (record.kind() == event_kind::kHeldBack) pools_[record.pool()] = "held back";

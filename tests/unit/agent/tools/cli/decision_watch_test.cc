@@ -51,6 +51,12 @@ TEST(ADecision, ThatReleasedAPoolAfterAFailedStartFailedAsATakeover) {
   EXPECT_FALSE(watch.outcome()->succeeded);
 }
 
+TEST(ADecision, CountsAPoolThatReturnsAtOnceAsHandedOver) {
+  DecisionWatch watch(DecisionWatch::Goal::served_by_partner);
+  for (const char* state : {"released", "acquiring", "starting", "serving"}) watch.add(move("pool-b", state));
+  EXPECT_EQ(watch.outcome().value().text, "pool-b is assigned to the partner");
+}
+
 TEST(ADecision, ThatLeftAPoolElsewhereSucceededAsAGiveback) {
   DecisionWatch watch(DecisionWatch::Goal::served_by_partner);
   watch.add(move("pool-b", "stopping"));
