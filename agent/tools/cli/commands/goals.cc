@@ -87,6 +87,15 @@ Judgement judge_served(const StatusReply& status, const std::vector<std::string>
   return open ? std::nullopt : Judgement(all);
 }
 
+Judgement find_returned(const StatusReply& status, const std::vector<std::string>& pools) {
+  for (const std::string& name : pools) {
+    const PoolStatus* pool = pool_named(status, name);
+    if (pool != nullptr && !is_idle(pool->state()) && pool->state() != agent::PoolState::released)
+      return Outcome{false, name + " came back from " + status.partner() + "; see hapair events there"};
+  }
+  return std::nullopt;
+}
+
 Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   const PoolStatus* found = pool_named(status, pool);
   if (found == nullptr || !found->stopped()) return Outcome{false, pool + " was started or removed meanwhile"};

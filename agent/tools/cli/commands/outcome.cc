@@ -87,7 +87,8 @@ Wait wait_for_move(DecisionWatch::Goal goal) {
     if (!outcome || !outcome->succeeded || goal == DecisionWatch::Goal::served_here) return outcome;
     return poll_until(common, [&](const control::v1::StatusReply& status) {
       // A hapaird of the first release reports neither health nor the pool's state on the partner.
-      return status.has_health() ? judge_served(status, watch.pools(), status.partner()) : *outcome;
+      return status.has_health() ? judge_served(status, watch.pools(), status.partner())
+                                 : find_returned(status, watch.pools()).value_or(*outcome);
     });
   };
 }
