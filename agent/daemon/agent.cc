@@ -79,7 +79,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
           [this](const ClusterReported& reported) { step(reported); },
           [this](const std::string& sentence) { log_event(Severity::warning, "cluster-trouble", sentence); }),
       cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::log_event, this)),
-      arbiter_(loop, clock, config_, engine_, {parts.run_id, parts.pair_key, std::move(parts.lock)},
+      arbiter_(loop, clock, config_, engine_, {parts.run_id, parts.pair_key},
                std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::log_event, this)),
       fleet_(clock, config_, engine_),
       alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::log_event, this)),

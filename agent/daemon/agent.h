@@ -50,7 +50,6 @@ struct AgentParts {
   std::unique_ptr<RecordLog> log;
   std::vector<Leftover> leftovers;  // actions of an earlier hapaird that were still running
   ccm::Key pair_key{};
-  std::shared_ptr<const Fd> lock;  // the lock on state_dir
 };
 
 // The folder of the ActionLedger, which lists running programs. It does not survive a reboot.

@@ -7,10 +7,11 @@
 namespace hapair::agent {
 
 ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
-                               MailboxArbiter::Parts parts, std::function<void(const Event&)> step, LogEvent log_event)
+                               const MailboxArbiter::Parts& parts, std::function<void(const Event&)> step,
+                               LogEvent log_event)
     : step_(std::move(step)) {
   if (config.arbiter == ArbiterKind::mailbox) {
-    mailbox_.emplace(loop, config, std::move(parts), step_,
+    mailbox_.emplace(loop, config, parts, step_,
                      [&engine](PoolIndex pool) -> const std::optional<ccm::OwnershipDecision>& {
                        return engine.lease_decision(pool);
                      });

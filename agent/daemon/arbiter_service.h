@@ -17,7 +17,7 @@ class ArbiterService {
  public:
   // The references outlive this.
   ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
-                 MailboxArbiter::Parts parts, std::function<void(const Event&)> step, LogEvent log_event);
+                 const MailboxArbiter::Parts& parts, std::function<void(const Event&)> step, LogEvent log_event);
 
   void run(const RunBallot& ballot);
   void read_ownership(PoolIndex pool);

@@ -1,6 +1,7 @@
 // Starts and ends hapaird. Its loop is in agent/daemon/agent.h.
 #include <sys/resource.h>
 #include <sys/signalfd.h>
+#include <sys/wait.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 #include <unistd.h>
@@ -90,7 +91,7 @@ int run(AgentConfig config, const StartNotes& notes) {
     complain(pair_key.error());
     return kExitConfig;
   }
-  auto lock = lock_state_dir(config.state_dir, config.pair.node);
+  const auto lock = lock_state_dir(config.state_dir, config.pair.node);
   if (!lock) {
     complain(lock.error());
     return kExitRunning;
@@ -127,10 +128,12 @@ int run(AgentConfig config, const StartNotes& notes) {
   while (run_id == 0) random.fill(std::as_writable_bytes(std::span(&run_id, 1)));
 
   auto leftovers = end_leftovers(ledger_folder(config), kLeftoverTimeout);
+  // A restart in place inherits the killed disk processes of the previous run.
+  while (::waitpid(-1, nullptr, WNOHANG) > 0) {
+  }
   const ccm::AcceptedConfig accepted("hapaird", config.source.file(), config.pair.run_dir);
   Agent agent(loop.get(), clock,
-              {std::move(config), *boot_id, run_id, std::move(*log), std::move(leftovers), pair_key->storage,
-               std::make_shared<const Fd>(std::move(*lock))});
+              {std::move(config), *boot_id, run_id, std::move(*log), std::move(leftovers), pair_key->storage});
   sd_event_add_signal(loop.get(), nullptr, SIGTERM, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGINT, on_signal, &agent);
   sd_event_add_signal(loop.get(), nullptr, SIGHUP, on_hangup, &agent);

@@ -23,6 +23,8 @@ std::expected<Mapping, std::string> Mapping::map(const Fd& fd, std::size_t size,
   return mapping;
 }
 
+void Mapping::exclude_from_children() const { (void)::madvise(bytes_.data(), bytes_.size(), MADV_DONTFORK); }
+
 void Mapping::reset() {
   if (!bytes_.empty()) ::munmap(bytes_.data(), bytes_.size());
   bytes_ = {};

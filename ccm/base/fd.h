@@ -55,6 +55,8 @@ class Mapping {
   [[nodiscard]] std::span<std::byte> bytes() const { return bytes_; }
   [[nodiscard]] bool valid() const { return !bytes_.empty(); }
   void reset();
+  // A mapping keeps its file's lock, so a forked child that inherited it would make this process seem alive.
+  void exclude_from_children() const;
 
  private:
   std::span<std::byte> bytes_;

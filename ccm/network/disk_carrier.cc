@@ -1,6 +1,5 @@
 #include "ccm/network/disk_carrier.h"
 
-#include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
@@ -14,7 +13,7 @@
 #include <cstring>
 #include <utility>
 
-#include "ccm/base/direct_io.h"
+#include "ccm/base/disk_process.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::ccm {
@@ -22,12 +21,6 @@ namespace {
 
 static_assert(kDiskBlockBytes == kDirectBlockBytes);
 constexpr int kOpenAgainMs = 1000;
-constexpr unsigned kFirstFd = 3;  // after stdin, stdout and stderr
-#if defined(__has_feature)
-constexpr bool kThreadSanitizer = __has_feature(thread_sanitizer);
-#else
-constexpr bool kThreadSanitizer = false;
-#endif
 constexpr std::size_t kStackBytes = std::size_t{128} * 1024;  // locked in memory with the rest of ccmd
 
 }  // namespace
@@ -35,7 +28,7 @@ constexpr std::size_t kStackBytes = std::size_t{128} * 1024;  // locked in memor
 // The event loop and the thread exchange one block in each direction. A flag says which side owns each block, so
 // neither waits for the other.
 struct DiskCarrier::Shared {
-  std::string device;
+  std::optional<DiskProcess> disk;  // used and destroyed only by the thread
   DiskPair of;
   Fd wake;  // eventfd: write a heartbeat, or exit
 
@@ -52,12 +45,11 @@ struct DiskCarrier::Shared {
 
   static void* run_of(void* shared);
   void run();
-  void let_go_of_others() const;
   void wait() const;
-  Fd open(DirectBlock& block);
-  int check_header(const Fd& disk, DirectBlock& block);
-  int write(const Fd& disk, DirectBlock& block);
-  int beat(const Fd& disk, DirectBlock& own, DirectBlock& partners);
+  int open();
+  int check_header();
+  int write();
+  int beat(DiskBlock& partners);
 };
 
 void* DiskCarrier::Shared::run_of(void* shared) {
@@ -66,53 +58,47 @@ void* DiskCarrier::Shared::run_of(void* shared) {
   return nullptr;
 }
 
-// Checks the disk read-only first, because closing a writable descriptor makes udev probe the disk again.
-Fd DiskCarrier::Shared::open(DirectBlock& block) {
-  Fd disk(::open(device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
-  int failed = disk.valid() ? check_header(disk, block) : errno;
-  if (failed == 0) {
-    disk = Fd(::open(device.c_str(), O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC));
-    failed = disk.valid() ? 0 : errno;
-  }
-  if (failed == 0) return disk;
-  error = failed;
-  return {};
+// Returns 0 or an errno. Checks the disk read-only first, because closing a writable descriptor makes udev probe it.
+int DiskCarrier::Shared::open() {
+  if (const int failed = disk->open(DiskProcess::Access::read_only); failed != 0) return failed;
+  if (const int failed = check_header(); failed != 0) return failed;
+  return disk->open(DiskProcess::Access::read_write);
 }
 
 // Returns 0 or an errno: ENOTUNIQ if the disk is not this pair's.
-int DiskCarrier::Shared::check_header(const Fd& disk, DirectBlock& block) {
-  if (const int failed = read_block(disk, 0, block); failed != 0) return failed;
-  const auto checked = check_disk_header(block.bytes(), of);
+int DiskCarrier::Shared::check_header() {
+  DiskBlock block{};
+  if (const int failed = disk->read(0, block); failed != 0) return failed;
+  const auto checked = check_disk_header(block, of);
   refused = checked ? kNotRefused : static_cast<int>(checked.error());
   return checked ? 0 : ENOTUNIQ;
 }
 
 // Returns 0 or an errno. Never overwrites a disk that has been reused for something else.
-int DiskCarrier::Shared::write(const Fd& disk, DirectBlock& block) {
-  if (const int failed = check_header(disk, block); failed != 0) return failed;
-  std::memcpy(block.bytes().data(), out.data(), out.size());
-  return write_block(disk, beat_block(of.node, of.partner), block);
+int DiskCarrier::Shared::write() {
+  if (const int failed = check_header(); failed != 0) return failed;
+  return disk->write(beat_block(of.node, of.partner), out);
 }
 
 // Returns 0 or an errno.
-int DiskCarrier::Shared::beat(const Fd& disk, DirectBlock& own, DirectBlock& partners) {
+int DiskCarrier::Shared::beat(DiskBlock& partners) {
   if (out_full.load(std::memory_order_acquire)) {
-    const int failed = write(disk, own);
+    const int failed = write();
     out_full.store(false, std::memory_order_release);
     error = failed;
     if (failed != 0) return failed;
   }
   std::array<std::byte, kBeatBytes> before{};
-  std::memcpy(before.data(), partners.bytes().data(), before.size());
-  if (const int failed = read_block(disk, beat_block(of.partner, of.node), partners); failed != 0) return failed;
+  std::memcpy(before.data(), partners.data(), before.size());
+  if (const int failed = disk->read(beat_block(of.partner, of.node), partners); failed != 0) return failed;
   // Pass the block on only if its heartbeat has changed. A change in the rest alone is a torn read, which the next read
   // completes. If the loop has not taken the previous block yet, this one is read again after the next heartbeat.
-  if (std::ranges::equal(partners.bytes().first(kBeatBytes), before)) return 0;
+  if (std::ranges::equal(std::span(partners).first(kBeatBytes), before)) return 0;
   if (in_full.load(std::memory_order_acquire)) {
-    std::memcpy(partners.bytes().data(), before.data(), before.size());
+    std::memcpy(partners.data(), before.data(), before.size());
     return 0;
   }
-  std::memcpy(in.data(), partners.bytes().data(), in.size());
+  std::memcpy(in.data(), partners.data(), in.size());
   in_at = SystemClock().now();
   in_full.store(true, std::memory_order_release);
   return 0;
@@ -125,45 +111,37 @@ void DiskCarrier::Shared::wait() const {
   (void)!::read(wake.get(), &count, sizeof count);
 }
 
-// A hung disk keeps this thread in the kernel even after the process is killed. It must not hold ccmd's lock and
-// sockets, which the next ccmd needs.
-void DiskCarrier::Shared::let_go_of_others() const {
-  // ThreadSanitizer assumes one descriptor table per process, and would report false races.
-  if (kThreadSanitizer) return;
-  if (::unshare(CLONE_FILES) != 0) return;
-  const auto own = static_cast<unsigned>(wake.get());
-  if (own > kFirstFd) (void)::close_range(kFirstFd, own - 1, 0);
-  (void)::close_range(own + 1, ~0U, 0);
-}
-
 void DiskCarrier::Shared::run() {
-  let_go_of_others();
-  DirectBlock own;
-  DirectBlock partners;
-  Fd disk;
+  DiskBlock partners{};
   const SystemClock clock;
   Instant next_open = clock.now();
+  const auto close_on_error = [this](int failed) {
+    if (failed == 0) return;
+    error = failed;
+    disk->close();
+  };
   while (!end) {
-    if (!disk.valid() && clock.now() >= next_open) {
+    if (!disk->is_open() && clock.now() >= next_open) {
       next_open = clock.now() + std::chrono::milliseconds(kOpenAgainMs);
-      disk = open(own);
+      close_on_error(open());
     }
-    if (disk.valid()) {
-      if (const int failed = beat(disk, own, partners); failed != 0) {
-        error = failed;
-        disk.reset();
-      }
+    if (disk->is_open()) {
+      close_on_error(beat(partners));
     } else {
       out_full = false;  // a block that cannot be written is dropped
     }
     wait();
   }
+  disk.reset();
 }
 
 std::expected<std::unique_ptr<DiskCarrier>, std::string> DiskCarrier::open(const std::string& device,
                                                                            const DiskPair& of) {
   auto shared = std::make_shared<Shared>();
-  shared->device = device;
+  // Fork before ccmd locks its memory, so that its loop takes no copy-on-write faults.
+  if (const int failed = shared->disk.emplace(device).start(); failed != 0) {
+    return std::unexpected(std::string("a process for the disk: ") + std::strerror(failed));
+  }
   shared->of = of;
   shared->wake = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!shared->wake.valid()) return std::unexpected(errno_text("eventfd"));

@@ -1,6 +1,6 @@
 // Carries heartbeats over a mailbox disk (ccm/wire/mailbox_disk.h). A separate thread writes this node's block and
-// reads the partner's with direct I/O, because a disk can block for ever. The loop never waits: while the thread is
-// busy, sends fail and nothing arrives.
+// reads the partner's through a DiskProcess, because a disk can block for ever. The loop never waits: while the thread
+// is busy, sends fail and nothing arrives.
 #pragma once
 
 #include <array>
@@ -23,7 +23,7 @@ namespace hapair::ccm {
 class DiskCarrier final : public BeatCarrier {
  public:
   // Returns at once. The thread opens the disk, and retries a second after each error. It reads the partner's block
-  // after each write. Fails only if the thread cannot be created.
+  // after each write. Fails only if the thread or the process cannot be created.
   static std::expected<std::unique_ptr<DiskCarrier>, std::string> open(const std::string& device, const DiskPair& of);
   ~DiskCarrier() override;  // does not wait for a disk that does not answer
   DiskCarrier(const DiskCarrier&) = delete;

@@ -9,11 +9,13 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "agent/proof/mailbox/ownership_disks.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::agent {
 namespace {
@@ -33,6 +35,12 @@ bool make_area(const std::string& path) {
          ::fsync(file.get()) == 0;
 }
 
+std::string make_lock_folder(const std::string& beside, bool lower) {
+  std::string folder = beside + (lower ? ".alpha" : ".beta");
+  std::filesystem::create_directory(folder);
+  return folder;
+}
+
 class Node {
  public:
   Node(sd_event* loop, const std::vector<std::string>& devices, bool lower)
@@ -46,7 +54,7 @@ class Node {
                 .disk_deadline = std::chrono::seconds(10),
                 .wait_limit = std::chrono::seconds(60),
                 .backoff = std::chrono::milliseconds(10),
-                .lock = nullptr},
+                .lock_folder = make_lock_folder(devices.front(), lower)},
                {.outcome = [this](PoolIndex, const BallotOutcome& outcome) { outcome_ = outcome; }, .seen = nullptr}) {}
 
   // Whether it came to that outcome.

@@ -20,7 +20,7 @@
 //   R4. A proposer votes for the value with the highest ballot in either slot. If there is no vote, it proposes its own
 //       value, above every epoch that it has seen.
 //   R5. A proposer that reads a higher ballot has lost. One that reads the decision, or a later instance, moves on.
-//   R6. A node has at most one request in flight on each disk, and the caller holds the node's lock until it ends. So a
+//   R6. A node has at most one request in flight on each disk, and the caller holds the disk's lock until it ends. So a
 //       late write cannot overtake a later one, even across a restart.
 //
 // Proof. Let b be the lowest ballot whose voting completed, for value v, by node P. Let c > b be the next ballot of the

@@ -21,7 +21,7 @@ Duration disk_deadline(const AgentConfig& config) {
   return std::max(config.lease.duration / kDeadlinesALease, kShortestDeadline);
 }
 
-MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts parts,
+MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts,
                                std::function<void(const Event&)> step,
                                std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine)
     : step_(std::move(step)), mine_(std::move(mine)), pools_(config.pools.size()) {
@@ -34,7 +34,7 @@ MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts 
                                   .disk_deadline = deadline,
                                   .wait_limit = kDeadlinesABallot * deadline,
                                   .backoff = kBackoff,
-                                  .lock = std::move(parts.lock)};
+                                  .lock_folder = config.pair.run_dir};
   for (const PoolConfig& pool : config.pools) settings.pools.push_back(pool.name);
   disks_ = std::make_unique<OwnershipDisks>(
       loop, settings,

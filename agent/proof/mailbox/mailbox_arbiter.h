@@ -12,7 +12,6 @@
 #include "agent/config/agent_config.h"
 #include "agent/core/engine.h"
 #include "agent/proof/mailbox/ownership_disks.h"
-#include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 #include "ccm/client/client.h"
 #include "ccm/wire/mac.h"
@@ -24,11 +23,10 @@ class MailboxArbiter {
   struct Parts {
     std::uint64_t run_id = 0;  // identifies this run of hapaird
     ccm::Key pair_key{};
-    std::shared_ptr<const Fd> lock;  // the lock on state_dir; see OwnershipDiskSettings
   };
   // `step` is called from the loop, and from within watchdog_changed() but no other member. `mine` is
   // Engine::lease_decision.
-  MailboxArbiter(sd_event* loop, const AgentConfig& config, Parts parts, std::function<void(const Event&)> step,
+  MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts, std::function<void(const Event&)> step,
                  std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine);
 
   void run(const RunBallot& command);

@@ -3,9 +3,11 @@
 #include <fcntl.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <condition_variable>
 #include <cstring>
@@ -14,7 +16,7 @@
 
 #include "agent/base/os/worker_thread.h"
 #include "ccm/base/check.h"
-#include "ccm/base/direct_io.h"
+#include "ccm/base/disk_process.h"
 
 namespace hapair::agent {
 namespace {
@@ -41,6 +43,7 @@ struct OwnershipDisk::Shared {
   OwnershipDiskSettings settings;
   ccm::PairSide own = ccm::PairSide::none;
   Fd answered;  // eventfd, from the thread to the loop
+  std::atomic<bool> awaits_lock{false};
 
   std::mutex mutex;  // guards what follows
   std::condition_variable changed;
@@ -50,19 +53,20 @@ struct OwnershipDisk::Shared {
   bool end = false;
 
   // Used only by the thread.
-  Fd disk;
+  std::optional<DiskProcess> disk;  // empty until the lock is taken
   Instant next_open;
   int open_error = 0;
   std::optional<ccm::DiskError> refused;
   std::optional<ccm::DiskAreaId> area;
-  DirectBlock block;
+  std::array<std::byte, ccm::kDiskBlockBytes> block{};
 
   void work();
   void tell(const Done& one);
   void report_silent(const DiskJob& job);
   Done carry_out(const DiskJob& job);
+  int take_lock();
   int open();
-  int check_header(const Fd& on);
+  int check_header();
   int write(const DiskJob& job);
   int read(const DiskJob& job, DiskObservation& into);
   int read_slot(const DiskJob& job, ccm::PairSide of, SlotObservation& into);
@@ -78,26 +82,40 @@ ccm::SlotPlace OwnershipDisk::Shared::place_of(const DiskJob& job, ccm::PairSide
           .disks = settings.disks};
 }
 
+// Returns 0 or errno. Waits for the last request of the previous hapaird.
+int OwnershipDisk::Shared::take_lock() {
+  if (disk) return 0;
+  const std::string path = settings.lock_folder + "/mailbox-" + std::to_string(settings.place) + ".lock";
+  Fd lock(::open(path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  awaits_lock = true;
+  const bool locked = lock.valid() && ::flock(lock.get(), LOCK_EX) == 0;
+  awaits_lock = false;
+  if (!locked) return ENOLCK;
+  disk.emplace(settings.device, std::move(lock));
+  return 0;
+}
+
 // Returns 0 or errno. It checks the header read-only first, because closing a writable descriptor makes udev probe the
 // disk.
 int OwnershipDisk::Shared::open() {
   const Instant now = SystemClock().now();
   if (now < next_open) return open_error;
   next_open = now + kOpenAgain;
-  const Fd looked(::open(settings.device.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC | O_NONBLOCK));
-  open_error = looked.valid() ? check_header(looked) : errno;
-  if (!looked.valid()) refused.reset();
+  refused.reset();
+  open_error = take_lock();
   if (open_error != 0) return open_error;
-  disk = Fd(::open(settings.device.c_str(), O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC));
-  open_error = disk.valid() ? 0 : errno;
+  open_error = disk->open(DiskProcess::Access::read_only);
+  if (open_error == 0) open_error = check_header();
+  if (open_error == 0) open_error = disk->open(DiskProcess::Access::read_write);
+  if (open_error != 0) disk->close();
   return open_error;
 }
 
 // Returns 0 or errno; ENOTUNIQ if the disk is not this pair's.
-int OwnershipDisk::Shared::check_header(const Fd& on) {
+int OwnershipDisk::Shared::check_header() {
   refused.reset();
-  if (const int failed = read_block(on, 0, block); failed != 0) return failed;
-  const auto checked = ccm::check_disk_header(block.bytes(), settings.of);
+  if (const int failed = disk->read(0, block); failed != 0) return failed;
+  const auto checked = ccm::check_disk_header(block, settings.of);
   refused = checked ? std::nullopt : std::optional(checked.error());
   area = checked ? std::optional(*checked) : std::nullopt;
   return checked ? 0 : ENOTUNIQ;
@@ -105,12 +123,12 @@ int OwnershipDisk::Shared::check_header(const Fd& on) {
 
 // Returns 0 or errno. It never overwrites a disk that has been reused for something else.
 int OwnershipDisk::Shared::write(const DiskJob& job) {
-  if (const int failed = check_header(disk); failed != 0) return failed;
+  if (const int failed = check_header(); failed != 0) return failed;
   const ccm::SlotPlace place = place_of(job, own);
   const auto bytes = ccm::encode_slot(job.slot, place, settings.key);
-  std::ranges::fill(block.bytes(), std::byte{});
-  std::memcpy(block.bytes().data(), bytes.data(), bytes.size());
-  return write_block(disk, place.block(), block);
+  std::ranges::fill(block, std::byte{});
+  std::memcpy(block.data(), bytes.data(), bytes.size());
+  return disk->write(place.block(), block);
 }
 
 // Returns 0 or errno. A valid slot has its own MAC, but a blank one counts only if the disk is still this pair's.
@@ -119,23 +137,23 @@ int OwnershipDisk::Shared::read(const DiskJob& job, DiskObservation& into) {
   if (const int failed = read_slot(job, ccm::other(own), into.partner); failed != 0) return failed;
   const bool blank =
       into.own.state == SlotObservation::State::blank || into.partner.state == SlotObservation::State::blank;
-  return blank ? check_header(disk) : 0;
+  return blank ? check_header() : 0;
 }
 
 int OwnershipDisk::Shared::read_slot(const DiskJob& job, ccm::PairSide of, SlotObservation& into) {
   const ccm::SlotPlace place = place_of(job, of);
-  if (const int failed = read_block(disk, place.block(), block); failed != 0) return failed;
-  into = observation_of(ccm::decode_slot(block.bytes(), place, settings.key, settings.pools));
+  if (const int failed = disk->read(place.block(), block); failed != 0) return failed;
+  into = observation_of(ccm::decode_slot(block, place, settings.key, settings.pools));
   return 0;
 }
 
 OwnershipDisk::Shared::Done OwnershipDisk::Shared::carry_out(const DiskJob& job) {
   DiskAnswer answer{.job = job, .error = 0, .began = SystemClock().now(), .observed = {}};
-  if (!disk.valid()) answer.error = open();
+  if (!disk || !disk->is_open()) answer.error = open();
   if (answer.error == 0) {
     answer.error = job.kind == DiskJob::Kind::write ? write(job) : read(job, answer.observed);
     if (answer.error != 0) {
-      disk.reset();
+      disk->close();
       open_error = answer.error;
       next_open = SystemClock().now() + kOpenAgain;
     }
@@ -160,7 +178,7 @@ void OwnershipDisk::Shared::work() {
   std::unique_lock lock(mutex);
   while (true) {
     changed.wait(lock, [this] { return end || !waiting.empty(); });
-    if (end) return;
+    if (end) break;
     const DiskJob job = waiting.front();
     waiting.pop_front();
     working = true;
@@ -170,6 +188,8 @@ void OwnershipDisk::Shared::work() {
     working = false;
     tell(one);
   }
+  lock.unlock();
+  disk.reset();
 }
 
 OwnershipDisk::OwnershipDisk(sd_event* loop, const OwnershipDiskSettings& settings, OnAnswer on_answer)
@@ -286,6 +306,12 @@ std::string OwnershipDisk::trouble() const {
            "; it is not written to. To prepare it for this pair, run: hapair mailbox init " + device_ +
            std::string(init_option(*refused_));
   }
+  if (silent_ && shared_->awaits_lock) {
+    return device_ +
+           ": does not respond to a request from before hapaird's restart; check the disk and its path. If it replaces "
+           "a disk that hangs, detach that one";
+  }
+  if (error_ == ENOLCK) return device_ + ": cannot create its lock file in " + shared_->settings.lock_folder;
   if (silent_) return device_ + ": does not respond; check the disk and its path";
   if (error_ != 0) return device_ + ": " + std::strerror(error_) + "; check the disk and its path";
   if (recreated_ && pool_with(SlotObservation::State::blank)) {

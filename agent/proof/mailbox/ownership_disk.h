@@ -1,4 +1,4 @@
-// One voting mailbox disk. A separate thread reads and writes its slots with direct I/O, because a disk can block
+// One voting mailbox disk. A separate thread reads and writes its slots through a DiskProcess, because a disk can block
 // forever. The loop never waits.
 #pragma once
 
@@ -15,7 +15,6 @@
 #include "agent/base/os/event_source.h"
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/model/model.h"
-#include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/mailbox_disk.h"
@@ -31,9 +30,9 @@ struct OwnershipDiskSettings {
   std::vector<PoolName> pools;
   ccm::Key key;         // for the slots' MACs
   Duration deadline{};  // after this long without an answer, the disk counts as silent until it answers
-  // The node's lock (lock_state_dir). It is held while a request may be in the kernel, even if the process is exiting.
-  // So a write by this hapaird never completes while the next one runs (agent/core/arbiter/ownership_ballot.h).
-  std::shared_ptr<const Fd> lock;
+  // Holds a lock file for each place. It stays locked while a request may be in the kernel, even after hapaird has
+  // ended, and the next hapaird does not use the disk until then (R6 in agent/core/arbiter/ownership_ballot.h).
+  std::string lock_folder;
 };
 
 struct DiskJob {

@@ -29,7 +29,7 @@ OwnershipDisks::OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& set
                                     .pools = settings.pools,
                                     .key = ccm::slot_key(settings.pair_key),
                                     .deadline = settings.disk_deadline,
-                                    .lock = settings.lock};
+                                    .lock_folder = settings.lock_folder};
     disks_.push_back(
         std::make_unique<OwnershipDisk>(loop, one, [this, disk](const DiskAnswer& answer) { answered(disk, answer); }));
   }

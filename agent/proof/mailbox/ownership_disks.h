@@ -16,7 +16,6 @@
 #include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/model/model.h"
 #include "agent/proof/mailbox/ownership_disk.h"
-#include "ccm/base/fd.h"
 #include "ccm/base/time.h"
 #include "ccm/wire/mac.h"
 #include "ccm/wire/mailbox_disk.h"
@@ -32,8 +31,8 @@ struct OwnershipDisksSettings {
   Duration disk_deadline{};
   // a proposal's timeout: several disk deadlines, because a ballot accesses each disk several times
   Duration wait_limit{};
-  Duration backoff{};              // several times what a ballot takes
-  std::shared_ptr<const Fd> lock;  // see OwnershipDiskSettings
+  Duration backoff{};       // several times what a ballot takes
+  std::string lock_folder;  // see OwnershipDiskSettings
 };
 
 class OwnershipDisks {

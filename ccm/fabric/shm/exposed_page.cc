@@ -32,6 +32,7 @@ std::expected<ExposedPage, std::string> ExposedPage::make(const std::string& pat
   auto mapping = Mapping::map(page.fd_, kPageBytes, true);
   if (!mapping) return std::unexpected(fresh + ": " + mapping.error());
   page.mapping_ = std::move(*mapping);
+  page.mapping_.exclude_from_children();
   if (lock && !lock_whole(page.fd_)) return std::unexpected(errno_text(fresh + ": cannot be locked"));
   if (::rename(fresh.c_str(), path.c_str()) != 0) return std::unexpected(errno_text(path));
   page.path_ = path;

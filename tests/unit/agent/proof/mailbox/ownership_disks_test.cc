@@ -10,6 +10,7 @@
 #include <map>
 
 #include "ccm/base/direct_io.h"
+#include "ccm/base/lock_file.h"
 #include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
 
@@ -29,7 +30,7 @@ ccm::DiskPair pair_of(const char* node, const char* partner) {
 // One of the two nodes, with its outcomes as they come.
 class Side {
  public:
-  Side(sd_event* loop, const std::vector<std::string>& devices, bool lower, std::shared_ptr<const Fd> lock = nullptr)
+  Side(sd_event* loop, const std::vector<std::string>& devices, bool lower, const std::string& lock_folder)
       : disks(loop,
               {.devices = devices,
                .of = lower ? pair_of("alpha", "beta") : pair_of("beta", "alpha"),
@@ -39,7 +40,7 @@ class Side {
                .disk_deadline = std::chrono::milliseconds(1000),
                .wait_limit = std::chrono::seconds(20),
                .backoff = std::chrono::milliseconds(5),
-               .lock = std::move(lock)},
+               .lock_folder = lock_folder},
               {.outcome = [this](PoolIndex pool, const BallotOutcome& outcome) { outcomes[pool] = outcome; },
                .seen = [this](PoolIndex) { ++seen; }}),
         own(lower ? PairSide::lower : PairSide::upper) {}
@@ -74,9 +75,13 @@ class OwnershipOnDisks : public testing::Test {
     for (std::size_t i = 0; i < n; ++i) disks[i] = make_disk("disk-" + std::to_string(i));
     return disks;
   }
-  std::unique_ptr<Side> node(const std::vector<std::string>& devices, bool lower,
-                             std::shared_ptr<const Fd> lock = nullptr) {
-    return std::make_unique<Side>(loop_.get(), devices, lower, std::move(lock));
+  std::unique_ptr<Side> node(const std::vector<std::string>& devices, bool lower) {
+    const std::string locks = folder_ / (lower ? "alpha" : "beta");
+    std::filesystem::create_directory(locks);
+    return std::make_unique<Side>(loop_.get(), devices, lower, locks);
+  }
+  std::expected<Fd, std::string> lock(const std::string& node, int place) const {
+    return lock_file(folder_ / (node + "/mailbox-" + std::to_string(place) + ".lock"), {}, "busy");
   }
   Kind outcome_of(Side& side, PoolIndex pool = 0) {
     EXPECT_TRUE(loop_.run_until([&] { return side.outcomes.contains(pool); }));
@@ -155,18 +160,11 @@ TEST_P(OwnershipOnSomeDisks, GoesToBothInTurnWhereTheyClaimAtTheSameTime) {
 TEST_P(OwnershipOnSomeDisks, IsRememberedByTheNextLifeOfBothNodes) {
   const auto devices = make_disks(GetParam());
   for (std::uint64_t life = 1; life <= 3; ++life) {
-    auto lock = std::make_shared<const Fd>();
-    const std::weak_ptr<const Fd> held = lock;
-    {
-      const auto alpha = node(devices, true, lock);
-      const auto beta = node(devices, false, lock);
-      lock.reset();
-      EXPECT_EQ(claimed(*alpha), Kind::decided);
-      EXPECT_EQ(claimed(*beta), Kind::decided);
-      EXPECT_EQ(beta->disks.decided(0), (ccm::OwnershipDecision{2 * life, {Epoch(2 * life), PairSide::upper}}));
-    }
-    // The next life begins when the last write of this one is over.
-    EXPECT_TRUE(loop_.run_until([&] { return held.expired(); }));
+    const auto alpha = node(devices, true);
+    const auto beta = node(devices, false);
+    EXPECT_EQ(claimed(*alpha), Kind::decided);
+    EXPECT_EQ(claimed(*beta), Kind::decided);
+    EXPECT_EQ(beta->disks.decided(0), (ccm::OwnershipDecision{2 * life, {Epoch(2 * life), PairSide::upper}}));
   }
 }
 
@@ -207,17 +205,15 @@ TEST_F(OwnershipOnDisks, NothingIsWrittenToADiskThatIsNotThisPairs) {
 
 TEST_F(OwnershipOnDisks, ADiskThatSomebodyElseHasTakenMeanwhileIsLeftAlone) {
   const auto devices = make_disks(3);
-  auto lock = std::make_shared<const Fd>();
-  const std::weak_ptr<const Fd> held = lock;
-  const auto alpha = node(devices, true);
   {
-    const auto before = node(devices, true, lock);
-    const auto beta = node(devices, false, lock);
-    lock.reset();
+    const auto before = node(devices, true);
+    const auto beta = node(devices, false);
     EXPECT_EQ(learnt(*beta), Kind::known);
     EXPECT_EQ(claimed(*before), Kind::decided);
   }
-  ASSERT_TRUE(loop_.run_until([&] { return held.expired(); })) << "nothing is on its way to a disk";
+  ASSERT_TRUE(loop_.run_until([&] { return lock("alpha", 2) && lock("beta", 2); }))
+      << "nothing is on its way to a disk";
+  const auto alpha = node(devices, true);
   alpha->disks.look(0);
   ASSERT_TRUE(loop_.run_until([&] { return alpha->seen == 3; })) << "it has opened them";
   const std::string data(ccm::kDiskBytes, 'x');
@@ -232,13 +228,11 @@ TEST_F(OwnershipOnDisks, ADiskThatSomebodyElseHasTakenMeanwhileIsLeftAlone) {
 
 TEST_F(OwnershipOnDisks, ADiskThatWasWipedIsNotTakenForANewOne) {
   const auto devices = make_disks(1);
-  auto lock = std::make_shared<const Fd>();
-  const std::weak_ptr<const Fd> held = lock;
   {
-    const auto alpha = node(devices, true, std::move(lock));
+    const auto alpha = node(devices, true);
     EXPECT_EQ(claimed(*alpha), Kind::decided);
   }
-  ASSERT_TRUE(loop_.run_until([&] { return held.expired(); })) << "nothing is on its way to the disk";
+  ASSERT_TRUE(loop_.run_until([&] { return lock("alpha", 0).has_value(); })) << "nothing is on its way to the disk";
   const std::string zeros(ccm::kDiskBytes, '\0');
   folder_.write("disk-0", zeros);
   const auto alpha = node(devices, true);
@@ -334,13 +328,32 @@ TEST_F(OwnershipOnDisks, TheNodesLockIsHeldForAsLongAsADiskIsAsked) {
   const auto devices = make_disks(1);
   const HeldDisk held(devices[0]);
   ASSERT_TRUE(held.held());
-  auto lock = std::make_shared<const Fd>(::open(devices[0].c_str(), O_RDONLY | O_CLOEXEC));
-  const std::weak_ptr<const Fd> watched = lock;
-  auto alpha = node(devices, true, lock);
-  lock.reset();
+  auto alpha = node(devices, true);
   EXPECT_EQ(claimed(*alpha), Kind::no_majority);
   alpha.reset();
-  EXPECT_FALSE(watched.expired()) << "the thread is in the kernel still";
+  EXPECT_FALSE(lock("alpha", 0)) << "the request is still in the kernel";
+}
+
+TEST_F(OwnershipOnDisks, SkipsDiskUntilPreviousRunsRequestEnds) {
+  const auto devices = make_disks(3);
+  {
+    const auto alpha = node(devices, true);
+    const auto beta = node(devices, false);
+    ASSERT_EQ(learnt(*beta), Kind::known);
+    ASSERT_EQ(claimed(*alpha), Kind::decided);
+  }
+  std::expected<Fd, std::string> previous_run;
+  ASSERT_TRUE(loop_.run_until([&] { return lock("beta", 1) && (previous_run = lock("alpha", 1)); }));
+  const auto before = test::content_of(devices[1]);
+  const auto alpha = node(devices, true);
+  EXPECT_EQ(claimed(*alpha), Kind::decided);
+  EXPECT_TRUE(loop_.run_until([&] { return !alpha->disks.troubles().empty(); }));
+  EXPECT_THAT(alpha->disks.troubles(), ElementsAre(HasSubstr("a request from before hapaird's restart")));
+  EXPECT_EQ(test::content_of(devices[1]), before);
+  previous_run->reset();
+  EXPECT_TRUE(loop_.run_until([&] { return alpha->disks.troubles().empty(); }));
+  EXPECT_EQ(claimed(*alpha), Kind::decided);
+  EXPECT_TRUE(loop_.run_until([&] { return test::content_of(devices[1]) != before; }));
 }
 
 }  // namespace

@@ -71,7 +71,7 @@ class AMailboxDisk : public testing::Test {
                                  .disk_deadline = std::chrono::seconds(5),
                                  .wait_limit = std::chrono::seconds(20),
                                  .backoff = std::chrono::milliseconds(5),
-                                 .lock = nullptr},
+                                 .lock_folder = folder_ / "."},
                                 {.outcome = [&](agent::PoolIndex, const agent::BallotOutcome& one) { outcome = one; },
                                  .seen = [&](agent::PoolIndex) { ++seen; }});
     disks.begin(pool, agent::Proposal{.epoch = Epoch(7),
