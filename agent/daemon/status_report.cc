@@ -246,6 +246,7 @@ void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, 
     if (report.partner_state) pool.set_partner_state(std::string(text_of(*report.partner_state)));
     pool.set_since_ns(ns_of(report.since));
     pool.set_failed_here(report.failed_here);
+    pool.set_failure(report.failure);
     if (report.retry_due) pool.set_retry_due_ns(ns_of(*report.retry_due));
     pool.set_network_problem(report.network_problem);
     if (report.giveback_due) pool.set_giveback_due_ns(ns_of(*report.giveback_due));

@@ -49,7 +49,7 @@ std::string failure_cause(const control::v1::PoolStatus& pool) {
   for (const auto& resource : pool.resources()) {
     if (!resource.last_reason().empty()) return resource.name() + ": " + resource.last_reason();
   }
-  return {};
+  return pool.failure();  // the stop after a failure has cleared last_reason
 }
 
 }  // namespace hapair::agent

@@ -71,8 +71,9 @@ void check_faults(const StatusReply& status, const std::string& node, unsigned f
 }
 
 std::string cleanup_command(const PoolStatus& pool, const ResourceStatus* resource = nullptr) {
+  const std::string cause = failure_cause(pool);
   for (const ResourceStatus& each : pool.resources()) {
-    if (resource == nullptr && !each.last_reason().empty()) resource = &each;
+    if (resource == nullptr && cause.starts_with(each.name() + ":")) resource = &each;
   }
   if (resource == nullptr && !pool.resources().empty()) resource = &pool.resources(0);
   return "hapair resource cleanup " + pool.name() + "/" + (resource == nullptr ? "" : resource->name());

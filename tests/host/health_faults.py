@@ -172,6 +172,9 @@ class StartFailed(Agent):
     def probe(self):
         self.test.hapair(self.node, "takeover", self.pool.name, "--wait")
         self.test.wait_served(self.pool.name, self.other)
+        health = " ".join(self.test.hapair(self.node, "health").stdout.split())
+        self.test.assertIn("it failed there recently: extra: start failed", health)
+        self.test.assertIn(f"hapair resource cleanup {self.pool.name}/extra", health)
 
 
 class RestartHangs(Agent):

@@ -483,6 +483,7 @@ struct PoolReport {
   std::string reason;                      // the text of the last transition, or why it needs an operator
   std::optional<PoolState> partner_state;  // as the partner reports it; empty while it does not answer
   bool failed_here = false;
+  std::string failure{};             // the cause of its recent failure here
   std::optional<Instant> retry_due;  // when this node may try a pool again that failed here
   std::string network_problem;
   std::optional<Instant> giveback_due;

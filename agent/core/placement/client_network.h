@@ -31,6 +31,8 @@ class ClientNetwork {
   [[nodiscard]] std::optional<Instant> partner_no_worse_since(PoolIndex pool) const {
     return entries_[pool].no_worse_since;
   }
+  // No client can reach the pool here.
+  [[nodiscard]] bool cut_off(PoolIndex pool) const { return entries_[pool].cut_off; }
   // No client can reach the pool here, and the partner's last report was better.
   [[nodiscard]] bool only_partner_reachable(PoolIndex pool) const;
   // When clients last regained access to the pool on this node.

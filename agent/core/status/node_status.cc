@@ -190,6 +190,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
                                ? std::nullopt
                                : std::optional(view.partner.lacks(index) ? PoolState::unsettled : theirs->state),
           .failed_here = pool.failed_here(),
+          .failure = pool.failures().marked() ? pool.failure() : "",
           .retry_due = pool.failed_here() && !pool.disk_refused() && view.placement().decides_takeovers()
                            ? std::optional(pool.failures().retry_at())
                            : std::nullopt,

@@ -101,7 +101,8 @@ std::expected<Placement, std::string> placement_of(nl_sock* node, const AddressO
     std::erase_if(interfaces, [&order](const Interface& each) { return each.name != order.interface; });
   const auto [interface, subnet] = subnet_of(bytes, interfaces);
   if (interface == nullptr && order.interface.empty())
-    return std::unexpected("no interface has a subnet that contains " + order.ip + "; set the parameter nic");
+    return std::unexpected("no interface has a subnet that contains " + order.ip +
+                           "; check the link, or set the parameter nic");
   const auto link = link_named(node, interface != nullptr ? interface->name : order.interface);
   if (!link) return std::unexpected(link.error());
   const int prefix_length = !order.prefix_length.empty() ? std::atoi(order.prefix_length.c_str())
