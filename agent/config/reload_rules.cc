@@ -36,8 +36,6 @@ void differences(const json& one, const json& other, const std::string& path, st
   }
 }
 
-}  // namespace
-
 // A pool's index in the list determines its slots on the mailbox disks.
 bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
   for (std::size_t i = 0; i < std::min(in_force.pools.size(), next.pools.size()); ++i) {
@@ -45,6 +43,8 @@ bool moves_slots(const AgentConfig& in_force, const AgentConfig& next) {
   }
   return false;
 }
+
+}  // namespace
 
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next) {
   std::vector<std::string> keys;
@@ -65,11 +65,13 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
                                                   : "adding the first fence device requires a restart of hapaird"));
   }
   if (changes_replication(in_force.pools, next.pools)) {
+    change.forbidden = true;
     change.by_restart.push_back(next.source.remark(
         "pools",
         "a pool cannot gain, lose or change its DRBD device, addresses or port; remove the pool, and add it again"));
   }
   if (moves_slots(in_force, next)) {
+    change.forbidden = true;
     change.by_restart.push_back(
         next.source.remark("pools",
                            "with arbiter mailbox, a pool's place in the list selects its slots on the disks; add and "

@@ -17,9 +17,8 @@ namespace hapair::agent {
 struct ConfigChange {
   std::vector<std::string> at_once;     // keys, sorted
   std::vector<std::string> by_restart;  // messages with the position, the key and what must be restarted
+  bool forbidden = false;               // not even a restart may apply the last of by_restart
 };
-// True if a pool would get another pool's slots on the mailbox disks. Not even a restart may apply that.
-bool moves_slots(const AgentConfig& in_force, const AgentConfig& next);
 ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next);
 
 }  // namespace hapair::agent

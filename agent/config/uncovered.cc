@@ -32,7 +32,9 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::poisoned:
       return "set ccm.poison.reset";
     case FailureKind::partner_and_mailbox_lost:
-      return manual ? kAutomatic : "add a power switch, or use three mailbox disks";
+      if (manual) return kAutomatic;
+      return deciding_disks(config.pair).size() > 1 ? "add a power switch"
+                                                    : "add a power switch, or use three mailbox disks";
     case FailureKind::all_links_lost:
       return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
     case FailureKind::returns_alone:

@@ -38,7 +38,7 @@ void FileWatch::look(const AgentConfig& active) {
   if (keys && keys->other) faults_ |= NodeFaults::kKeyRotation;
   if (!written) return;
   const ConfigChange change = change_between(active, *written);
-  needs_restart_ = !change.by_restart.empty();
+  needs_restart_ = !change.by_restart.empty() && !change.forbidden;
   if (!change.at_once.empty() || !change.by_restart.empty()) faults_ |= NodeFaults::kFileNotLoaded;
 }
 

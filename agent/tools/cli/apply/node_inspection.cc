@@ -16,7 +16,6 @@
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
-#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
@@ -177,8 +176,7 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   plan_holds(*active, next, *status, plan);
   std::ranges::move(agent::widened_access(active->pools, next.pools), std::back_inserter(plan.problems));
   const agent::ConfigChange change = agent::change_between(*active, next);
-  if (agent::moves_slots(*active, next) || agent::changes_replication(active->pools, next.pools))
-    plan.problems.push_back(change.by_restart.back());
+  if (change.forbidden) plan.problems.push_back(change.by_restart.back());
   // An adopted ccmd may have no accepted copy. It then has the settings that hapaird started with.
   plan.links_change =
       in_ccmd ? ccmd_differs
