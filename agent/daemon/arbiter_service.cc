@@ -46,7 +46,7 @@ void ArbiterService::watchdog_changed(const ccm::WatchdogStanding& standing, con
 }
 
 void ArbiterService::poll() {
-  if (mailbox_) mailbox_->look_for_areas();
+  if (mailbox_) mailbox_->poll();
   if (quorum_) quorum_->poll_watch();
 }
 

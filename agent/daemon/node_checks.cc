@@ -125,6 +125,7 @@ NodeFaults NodeChecks::faults() {
 LocalFacts NodeChecks::facts() const {
   LocalFacts facts{.file_problem = files_.problem(),
                    .file_needs_restart = files_.needs_restart(),
+                   .voting_disks = static_cast<int>(deciding_disks(config_.pair).size()),
                    .lossy_links = lossy_links_,
                    .exposures = files_.exposures()};
   for (PoolIndex i = 0; i < config_.pools.size(); ++i) facts.gaps.push_back(readiness_.gaps(i));

@@ -36,6 +36,7 @@ struct LocalFacts {
   NodeFaults faults{};
   std::string file_problem{};       // for NodeFaults::kFileInvalid
   bool file_needs_restart = false;  // for NodeFaults::kFileNotLoaded
+  int voting_disks = 0;
   std::vector<std::string> conflicts{};
   std::vector<std::string> volatile_caches{};
   std::vector<std::vector<ReadinessGap>> gaps{};  // by pool

@@ -7,6 +7,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "agent/health/file_watch.h"
+#include "agent/health/takeover_checks.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::agent {
@@ -311,6 +312,7 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     ++i;
   }
   check_own_network(status, facts, extras);
+  check_own_mailbox(status, facts, extras);
   const std::string place = "on " + node + ", ";
   for (const auto& [text, remedy] : facts.exposures) extras.warn({"security", node, place + text, remedy});
   NodeReport report;

@@ -95,20 +95,27 @@ void check_policy(const StatusReply& status, const Taker& taker, Findings& findi
   block("automatic takeover is disabled", taker.enable_takeover, true);
 }
 
+// Both are empty if the node can fence.
+struct FenceGap {
+  std::string reason;
+  std::string repair;
+};
+
+FenceGap fence_gap(const StatusReply& status, const Taker& taker) {
+  const std::string& node = taker.name;
+  if (!taker.has_devices)
+    return {"it has no fence device", run_on(node, "hapair reload", "add a device to fencing.devices")};
+  if ((taker.faults & NodeFaults::kFenceLimit) != 0)
+    return {"it has reached fencing.limit",
+            run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence")};
+  if ((taker.faults & NodeFaults::kCannotFence) != 0)
+    return {"none of its fence devices can stop a dead node", repair_fence_device(status, node)};
+  return {};
+}
+
 void check_proof(const StatusReply& status, const Taker& taker, Findings& findings) {
   const std::string& node = taker.name;
-  std::string no_fence;
-  std::string repair;
-  if (!taker.has_devices) {
-    no_fence = "it has no fence device";
-    repair = run_on(node, "hapair reload", "add a device to fencing.devices");
-  } else if ((taker.faults & NodeFaults::kFenceLimit) != 0) {
-    no_fence = "it has reached fencing.limit";
-    repair = run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence");
-  } else if ((taker.faults & NodeFaults::kCannotFence) != 0) {
-    no_fence = "none of its fence devices can stop a dead node";
-    repair = repair_fence_device(status, node);
-  }
+  const auto [no_fence, repair] = fence_gap(status, taker);
   const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
   if (!mailbox && status.arbiter() != ArbiterKind::corosync) {
     if (!no_fence.empty()) findings.block({"fencing", node, node + " cannot take over: " + no_fence, repair});
@@ -131,6 +138,16 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
 }
 
 }  // namespace
+
+void check_own_mailbox(const StatusReply& status, const LocalFacts& facts, Findings& findings) {
+  if (2 * status.mailbox_troubles_size() <= facts.voting_disks) return;
+  const std::string& node = status.node();
+  const FenceGap gap =
+      fence_gap(status, {.name = node, .faults = facts.faults.node, .has_devices = !status.fence_devices().empty()});
+  if (gap.reason.empty()) return;
+  findings.block({"leases", node, node + " cannot take over: too few of its mailbox disks work, and " + gap.reason,
+                  run_on(node, "hapair mailbox check")});
+}
 
 void check_takeovers(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
   for (const auto& [what, node] : {std::pair(Inhibited::maintenance, status.node()),

@@ -181,6 +181,41 @@ class Holds(Local):
         self.wait_holds(("stopped", "second", False))
 
 
+class Mailbox(Local):
+    def setUp(self):
+        def use_leases(config):
+            config["arbiter"] = "mailbox"
+            config["ccm"]["watchdog"] = {"device": str(self.pair.folder / "no-watchdog"), "timeout_ms": 6000}
+
+        def prepare():
+            self.pair.use_network()
+            for node in NODES:
+                self.pair.change_config(node, use_leases)
+        self.start(prepare=prepare)
+
+    def wait_text(self, node, text, present=True):
+        self.pair.wait(f"{node}: {text}",
+                       lambda: (text in " ".join(self.pair.hapair(node, "health").stdout.split())) == present)
+
+    def test_an_idle_node_notices_that_it_could_not_claim(self):
+        tasks = Path(f"/proc/{self.pair.processes['beta', 'hapaird'].pid}/task")
+
+        def children():
+            return " ".join(path.read_text() for path in tasks.glob("*/children")).split()
+        self.pair.wait("only the disk process runs", lambda: len(children()) == 1)
+        disk_process = min(map(int, children()))
+        for number in (signal.SIGSTOP, signal.SIGCONT):
+            os.kill(disk_process, number)
+            for node in NODES:
+                self.wait_text(node, "beta cannot take over: too few of its mailbox disks", number == signal.SIGSTOP)
+
+    def test_no_restart_is_advised_for_a_pool_in_another_pools_slot(self):
+        first = {"name": "first", "home": "alpha", "resources": [scripted("two")]}
+        self.pair.change_config("alpha", lambda config: config["pools"].insert(0, first))
+        self.assertIn("only at the end", self.run_on("alpha", "reload", 1))
+        self.wait_text("alpha", "correct that, then run on alpha: hapair reload")
+
+
 class History(Local):
     def test_a_resource_failure_is_its_own_decision_and_a_refusal_does_not_hide_it(self):
         self.start(scripted("one", monitor_interval_ms=200))

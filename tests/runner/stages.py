@@ -10,9 +10,8 @@ LONG_EXPLORATIONS = (r"HandshakeExploration\..*StaleWrite"
 # A sanitizer makes the longest explorations ten times slower. The random schedules cover the same code.
 TOO_SLOW_FOR_ASAN = f"^(Interrupted|{LONG_EXPLORATIONS})"
 # BeatGrid has one thread. ThreadSanitizer aborts a program that maps memory at the fixed address of a verbs rail's
-# status page, and assumes one descriptor table per process.
-UNFIT_FOR_TSAN = (r"^(BeatGrid\.|Ccmd\.ARailThatHasNoDevice|EarlyInterfaces\.HaveTheirSoftDevice"
-                  r"|MailboxDisk\.HoldsNoDescriptor)")
+# status page.
+UNFIT_FOR_TSAN = r"^(BeatGrid\.|Ccmd\.ARailThatHasNoDevice|EarlyInterfaces\.HaveTheirSoftDevice)"
 SHORT_CONTRACT = ":".join(f"*.{test}*" for test in ("ReadsThePartnersStatusPage", "WritesIntoThePartnersMailbox",
                                                     "AKilledPartnerEnds", "WritesAndReads", "CannotReadTheMailbox"))
 

@@ -66,9 +66,10 @@ void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, con
   step_(preconditions_);
 }
 
-void MailboxArbiter::look_for_areas() {
+void MailboxArbiter::poll() {
   const auto areas = disks_->areas();
-  if (!std::ranges::all_of(areas, [](const auto& area) { return area.has_value(); })) disks_->look(0);
+  const bool idle = !std::exchange(looked_, false);
+  if (idle || !std::ranges::all_of(areas, [](const auto& area) { return area.has_value(); })) disks_->look(0);
   // Reread all slots, in case a faulty one was repaired. The slots of the partner's pools are otherwise seldom read.
   if (disks_->troubles().empty()) return;
   for (PoolIndex pool = 0; pool < pools_; ++pool) disks_->look(pool);

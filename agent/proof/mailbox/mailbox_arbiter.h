@@ -30,10 +30,13 @@ class MailboxArbiter {
                  std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine);
 
   void run(const RunBallot& command);
-  void look(PoolIndex pool) { disks_->look(pool); }
+  void look(PoolIndex pool) {
+    looked_ = true;
+    disks_->look(pool);
+  }
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
-  // Call about once a second. Reads the disks to learn their area IDs.
-  void look_for_areas();
+  // Call about once a second. Reads the disks to learn their area IDs, and so that an idle node notices a failure.
+  void poll();
   [[nodiscard]] std::vector<std::string> troubles() const { return disks_->troubles(); }
 
  private:
@@ -44,6 +47,7 @@ class MailboxArbiter {
   ccm::SystemRandom random_;
   LeasePreconditions preconditions_;  // as last sent to the engine
   std::size_t pools_;
+  bool looked_ = false;  // since the last poll()
   std::unique_ptr<OwnershipDisks> disks_;
 };
 
