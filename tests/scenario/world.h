@@ -416,7 +416,8 @@ class World {
     std::unique_ptr<Mailbox> mailbox;
     std::optional<agent::FeedUntil> fed_until;  // asked of the CCM
     std::optional<agent::LeasePreconditions> told_ground;
-    bool knows_corosync = false;  // how it decides; with the first look that was completed
+    std::vector<std::optional<ccm::DiskAreaId>> areas{};  // empty for a disk that has not answered in this run
+    bool knows_corosync = false;                          // how it decides; with the first look that was completed
     // Its words in the CCM's memory, and what it knows of the CCM's.
     std::uint64_t poison_asked = 0;
     std::uint64_t poison_stopped = 0;

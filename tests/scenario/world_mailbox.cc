@@ -66,7 +66,7 @@ void World::carry_ballot(NodeIndex index, agent::PoolIndex pool, const agent::Ba
 }
 
 // Requests of one node at one disk come to pass one after the other, also those of an agent that was killed meanwhile:
-// the next one of that node waits for the node's lock.
+// the next one of that node waits for the disk's lock.
 Duration World::disk_time(NodeIndex index, std::size_t disk) {
   Instant& free_at = nodes_[index].mailbox_free_at.at(disk);
   free_at = std::max(free_at, now_) + vary(kRequestTime);
@@ -172,14 +172,19 @@ void World::feed_watchdog(NodeIndex index) {
   if (!node.agent || node.agent_hung || !node.ccm->slot || node.ccm->slot->state != ccm::ClientState::registered) {
     return;
   }
-  const std::vector<std::optional<ccm::DiskAreaId>> areas(options_.mailbox_disks, ccm::DiskAreaId{7});
   Agent& own = *node.agent;
+  own.areas.resize(options_.mailbox_disks);
+  for (std::size_t disk = 0; disk < own.areas.size(); ++disk) {
+    if (disk_answers(index, disk) && !disk_stalls(index, disk)) own.areas[disk] = ccm::DiskAreaId{7};
+  }
   const std::uint64_t of_corosync = own.knows_corosync ? agent::quorum_digest("the world's") : 0;
   const agent::LeasePreconditions ground{.watchdog = true,
                                          .bound = kWatchdogBound,
                                          .fed_until = node.fed_until,
-                                         .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(areas)};
-  if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog) return;
+                                         .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(own.areas)};
+  if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog &&
+      own.told_ground->mailbox == ground.mailbox)
+    return;
   own.told_ground = ground;
   step(index, ground);
 }

@@ -183,7 +183,10 @@ void LeaseManager::log_absence(Instant now, PoolIndex pool) {
 msg::LeaseProblem LeaseManager::problem(Instant now, PoolIndex pool) const {
   if (!basis_.has_watchdog()) return {msg::LeaseCause::no_watchdog};
   if (!basis_.guarded_since()) return {msg::LeaseCause::watchdog_not_fed};
-  if (basis_.problem().empty() && !basis_.keeps_promise(pool)) return {msg::LeaseCause::terms_changed};
+  // Disks that have not been read since a restart are unknown, not different.
+  const PoolDurable& record = store_.wanted(pool);
+  const bool differs = basis_.lease_over() > record.lease_over || other_mailbox(record.mailbox, basis_.digest());
+  if (basis_.problem().empty() && store_.leased(pool) && differs) return {msg::LeaseCause::terms_changed};
   return source_.renewal_problem(now, pool);
 }
 
