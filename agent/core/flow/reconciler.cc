@@ -31,7 +31,8 @@ void Reconciler::clear_blameless_failure(PoolIndex pool) {
   if (machine.in(PoolState::starting, PoolState::stopping) && (cut_off || !view_.copies.eligible(pool)))
     impaired_.set(pool);
   // A node without clients still accepts a pool that nobody serves, so it keeps its retry pause until they are back.
-  const bool excused = impaired_[pool] && !cut_off && machine.in(PoolState::elsewhere) && !machine.disk_refused();
+  const bool excused =
+      impaired_[pool] && !cut_off && machine.in(PoolState::elsewhere, PoolState::released) && !machine.disk_refused();
   const bool by_disks = view_.config.pools[pool].reserves_disks && view_.ownership.partner_claimed(pool);
   if (machine.failed_here() && (excused || by_disks)) driver_.clear_failure(pool);
   if (excused) impaired_.reset(pool);
@@ -100,7 +101,9 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
     const bool lapsed = released && !machine.has_timeout() && placement_.offer_timeout();
     return lapsed && !view_.inhibitions.in_maintenance(pool) && driver_.fire(now, pool, PoolEvent::bound_passed);
   }
-  if (released) moves_.refuse_giveback(pool);
+  // A partner that reports a failure has said why it does not take the pool, and will say when that has ended.
+  const PartnerPool* theirs = view_.partner.pool(pool);
+  if (released && (theirs == nullptr || !theirs->failed_there)) moves_.refuse_giveback(pool);
   if (driver_.fire(now, pool, PoolEvent::bound_passed)) return true;
   if (released) out_.log(now, pool, machine.decision(), msg::ReleaseNotTaken{});
   return false;

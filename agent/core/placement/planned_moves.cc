@@ -187,7 +187,7 @@ void PlannedMoves::count_failed_giveback(Instant now, PoolIndex pool, const Tran
   const EnginePolicy& policy = view_.config.policy;
   if (entry.givebacks.empty() || now - entry.givebacks.back() >= policy.giveback_window || policy.giveback_limit == 0) {
     entry.failed_givebacks = 0;
-  } else if (failure) {
+  } else if (failure && std::exchange(entry.last_failed, entry.givebacks.back()) != entry.givebacks.back()) {
     entry.failed_givebacks = std::min(entry.failed_givebacks + 1, kMostDoublings);
   }
 }

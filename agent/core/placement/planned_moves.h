@@ -70,6 +70,7 @@ class PlannedMoves {
     Instant network_move_from;
     bool giveback_refused = false;
     std::vector<Instant> givebacks;  // the times of recent automatic givebacks
+    Instant last_failed;             // the giveback that was counted last
     int failed_givebacks = 0;        // consecutive failures; each doubles the wait
   };
 

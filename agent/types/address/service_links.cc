@@ -60,11 +60,15 @@ ServiceLinks::ServiceLinks(const PoolConfig& pool) {
 std::set<std::string> ServiceLinks::down(const std::vector<Interface>& interfaces) {
   std::set<std::string> names;
   for (Address& address : addresses_) {
-    if (const Interface* found = address.configured ? nullptr : subnet_of(address.bytes, interfaces).first)
-      address.interface = found->name;
+    const Interface* found = address.configured ? nullptr : subnet_of(address.bytes, interfaces).first;
+    if (found != nullptr) address.interface = found->name;
     const auto interface = std::ranges::find(interfaces, address.interface, &Interface::name);
-    address.down = !address.bytes.empty() && (interface == interfaces.end() || !interface->has_link);
-    if (address.down) names.insert(address.interface.empty() ? "the subnet of " + address.text : address.interface);
+    const bool has_link = interface != interfaces.end() && interface->has_link;
+    // With DHCP, the subnet returns later than the link, and the address cannot start until then.
+    const bool awaits_subnet = address.down && !address.configured && found == nullptr;
+    address.down = !address.bytes.empty() && (!has_link || awaits_subnet);
+    if (address.down)
+      names.insert(has_link || address.interface.empty() ? "the subnet of " + address.text : address.interface);
   }
   return names;
 }

@@ -38,6 +38,14 @@ TEST(ServiceLinks, OtherwiseTheLongestPrefixCountsAndIsRemembered) {
   EXPECT_THAT(links.down({{"eth1", false}}), ElementsAre("eth1"));
 }
 
+TEST(ServiceLinks, ARepairedLinkCountsOnceItsSubnetIsBack) {
+  ServiceLinks links(pool_with({{"ip", "10.1.0.9"}}));
+  EXPECT_THAT(links.down({{"eth1", false, {kNarrow}}}), ElementsAre("eth1"));
+  EXPECT_THAT(links.down({{"eth1", true}}), ElementsAre("the subnet of 10.1.0.9"));
+  EXPECT_TRUE(links.all_down());
+  EXPECT_THAT(links.down({{"eth1", true, {kNarrow}}}), IsEmpty());
+}
+
 TEST(ServiceLinks, TheCheckCanBeTurnedOff) {
   PoolConfig pool = pool_with({{"nic", "eth1"}});
   pool.resources[0].builtin_check = false;
