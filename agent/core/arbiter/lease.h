@@ -9,7 +9,7 @@
 //
 // Invariant: when a node gets the permit `expired`, the owner has stopped the pool or has been reset.
 //
-// Protocol. A pool starts without a lease. Each node makes its record durable before the other relies on it.
+// Protocol. A start does not wait for it. Each node makes its record durable before the other relies on it.
 //   P1. The owner commits its ownership to the mailbox disks (ownership_ballot.h).
 //   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_reader.h). If the
 //       read finds no claim, the lease is valid for `lease` from the start of that read.

@@ -142,8 +142,9 @@ void LeaseManager::make_offer(Instant now, PoolIndex pool) {
 bool LeaseManager::partner_leaves() const { return view_.partner.view() && view_.partner.view()->leaving; }
 
 bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
-  return !partner_leaves() && view_.pools[pool].in(PoolState::serving) && partner_leases_.can_agree() &&
-         now >= leases_[pool].offer_from && now - source_.checked_at(pool) < basis_.duration();
+  return !partner_leaves() && view_.pools[pool].in(PoolState::starting, PoolState::serving) &&
+         partner_leases_.can_agree() && now >= leases_[pool].offer_from &&
+         now - source_.checked_at(pool) < basis_.duration();
 }
 
 // At least half of the lease is left.

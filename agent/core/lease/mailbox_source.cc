@@ -184,7 +184,8 @@ void MailboxSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds
 }
 
 bool MailboxSource::runs(PoolIndex pool) const {
-  return pools_[pool].in(PoolState::serving) || (pools_[pool].in(PoolState::probing) && store_.leased(pool));
+  return pools_[pool].in(PoolState::starting, PoolState::serving) ||
+         (pools_[pool].in(PoolState::probing) && store_.leased(pool));
 }
 
 MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_holds) const {
