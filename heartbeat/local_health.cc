@@ -7,6 +7,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "heartbeat/timeout_factor.h"
+
 namespace hapair::heartbeat {
 namespace {
 
@@ -20,12 +22,12 @@ struct Degree {
   int factor;
 };
 using Degrees = std::array<Degree, 2>;
-constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, 4}}};  // in multiples of the shortest heartbeat timeout
-constexpr Degrees kStolenShare{{{0.2, 2}, {0.5, 4}}};
+constexpr Degrees kLateFloors{{{1.0, 2}, {3.0, kMaxTimeoutFactor}}};  // in multiples of the shortest heartbeat timeout
+constexpr Degrees kStolenShare{{{0.2, 2}, {0.5, kMaxTimeoutFactor}}};
 // Uses PSI's "full": with only "some" tasks waiting, a machine is merely busy.
-constexpr Degrees kMemoryShare{{{0.1, 2}, {0.4, 4}}};
-constexpr Degrees kIoShare{{{0.5, 2}, {0.9, 4}}};
-constexpr int kAfterSuspension = 4;
+constexpr Degrees kMemoryShare{{{0.1, 2}, {0.4, kMaxTimeoutFactor}}};
+constexpr Degrees kIoShare{{{0.5, 2}, {0.9, kMaxTimeoutFactor}}};
+constexpr int kAfterSuspension = kMaxTimeoutFactor;
 constexpr double kMuchWorse = 4;
 
 int factor_of(const Degrees& degrees, double value) {

@@ -157,7 +157,7 @@ class Drills(WithAWorld):
         self.assertRegex(answers[-1], r"pool-a is \S+ on its home alpha and serving on the other node")
 
     def test_a_storage_that_stands_still_moves_nothing(self):
-        report = self.run_drill("storage-stall", "--for", "4s")
+        report = self.run_drill("storage-stall")
         self.assertEqual(report["measured"]["figures"]["verdict"], "storage-stalled")
 
     def test_power_off_is_measured_undone_and_reported(self):

@@ -11,6 +11,7 @@
 #include "agent/tools/drills/scarcity.h"
 #include "agent/tools/render/text.h"
 #include "ccm/base/join.h"
+#include "heartbeat/timeout_factor.h"
 
 namespace hapair::drills {
 namespace {
@@ -27,7 +28,7 @@ std::pair<Duration, Duration> verdict_times(const Fault& fault, const agent::Age
     return {config.heartbeat.agent_floor + config.pair.pace, config.heartbeat.ceiling + 2 * config.pair.pace};
   }
   const Duration stands = fault.name == "storage-stall" ? kStallLimit : Duration{};
-  return {stands + agent::silent_after(config), stands + agent::beats_end(config)};
+  return {stands + agent::silent_after(config), heartbeat::kMaxTimeoutFactor * stands + agent::beats_end(config)};
 }
 
 std::string_view pools_sentence(Pools pools) {

@@ -45,6 +45,14 @@ hapair drill run agent-kill
 )");
 }
 
+TEST_F(APairForDrills, AllowsForTheStallTimeoutOfAnOverloadedNode) {
+  const Fault& fault = *fault_named("storage-stall");
+  const auto expected = expectation(fault, configured());
+  EXPECT_EQ(expected.at("verdict_ms").get<double>(), 1060);
+  EXPECT_GT(expected.at("verdict_at_most_ms").get<double>(), 4000);
+  EXPECT_LT(expected.at("verdict_at_most_ms").get<double>(), ms_of(fault.lasts));
+}
+
 TEST_F(APairForDrills, PlansATakeoverStepByStepAndSaysWhatIsMissing) {
   const auto config = configured();
   const Fault& fault = *fault_named("power-off");
