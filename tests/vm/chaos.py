@@ -4,20 +4,16 @@ import argparse
 import os
 import re
 import time
-from contextlib import suppress
 from pathlib import Path
 
 import chaos_proofs
 import chaos_schedule
 from chaos_rounds import Chaos, ChaosLab
 from early_boot import show
-from kernel import ROOT
-from machine import MachineError
+from failure_logs import keep_logs
 from stack_lab import PACKAGED
 
 LONGEST_S = 90 * 60  # the clients would fill the smallest volume in two hours
-LOGS = {"status": "hapair status --verbose; hapair health; cat /proc/drbd /run/command.log /run/undo.log",
-        "events": "hapair events --last 3000", "journal": "journalctl --no-pager -o short-precise -n 4000"}
 
 
 def seconds(text):
@@ -41,18 +37,6 @@ def schedule_of(given):
         return chaos_schedule.parse(chaos_proofs.SCHEDULE if given.prove else given.replay.read_text())
     # Debian 12's ZFS does not build for later kernels.
     return chaos_schedule.draw(given.seed, zfs="HAPAIR_VM_KERNEL" not in os.environ)
-
-
-def keep_logs(lab, played):
-    folder = Path(ROOT, "build/chaos", time.strftime("%Y%m%d-%H%M%S"))
-    folder.mkdir(parents=True)
-    (folder / "schedule").write_text("\n".join(played) + "\n")
-    for machine in lab.machines.values():
-        (folder / f"{machine.node}.console").write_text(machine.console())
-        with suppress(MachineError, OSError):  # it is off or hung
-            for name in LOGS if machine in lab.servers else ["journal"]:
-                (folder / f"{machine.node}.{name}").write_text(machine.run(LOGS[name])[1])
-    show(f"The logs are in {folder}. To repeat the run: tests/vm/run chaos --replay {folder}/schedule")
 
 
 def play(chaos, rounds, time_s, played):
@@ -87,7 +71,9 @@ def scenario(lab, built, given):
         else:
             play(chaos, schedule.rounds, float("inf") if given.replay else given.time, played)
     except Exception:
-        keep_logs(site, played)
+        saved = keep_logs(site) / "schedule"
+        saved.write_text("\n".join(played) + "\n")
+        show(f"To repeat the run: tests/vm/run chaos --replay {saved}")
         raise
     finally:
         site.down()

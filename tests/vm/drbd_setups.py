@@ -3,8 +3,7 @@
 from drbd_cases import DrbdCases
 from drbd_layers import LayersCases
 from drbd_witness import WitnessCases
-from early_boot import show
-from failure_lab import PoweredServer
+from failure_logs import keep_logs
 from machine import MachineError
 
 SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "layers": LayersCases}
@@ -20,8 +19,7 @@ def scenario(lab, built, given):
         drbd_lab.set_up(given.preset)
         setup(drbd_lab).run(given.case or (*setup.faults, *setup.procedures), given.node or ("alpha", "beta"))
     except MachineError:
-        for server in filter(PoweredServer.pid, drbd_lab.servers):
-            show(server.run("hapair status; hapair events --last 30; cat /proc/drbd; dmesg | tail -n 30")[1])
+        keep_logs(drbd_lab)
         raise
     finally:
         drbd_lab.down()

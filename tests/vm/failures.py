@@ -1,6 +1,5 @@
 """The ways that servers fail, on each node of a pair that `hapair init` has set up, under NFS load."""
 
-import json
 import re
 import statistics
 import time
@@ -10,6 +9,7 @@ import failure_array
 from early_boot import show
 from failure_lab import FailureLab
 from failure_layers import check_layers
+from failure_logs import keep_logs
 from install import expect
 from machine import MachineError
 from stack_lab import LONG_S, wait
@@ -253,15 +253,6 @@ class Failures:
                  f"{max(values):.2f} s (n = {len(values)})")
 
 
-def describe(machine):
-    try:
-        events = [json.loads(line) for line in machine.run("hapair events --last 70 --json")[1].splitlines()]
-        show("\n".join(f"{machine.node} {event['when_ns'] / 1e9:8.2f} {event['text']}" for event in events))
-        show(machine.run("hapair health; journalctl -b --no-pager -n 10")[1])
-    except (MachineError, OSError, ValueError) as error:
-        show(f"{machine.node}: {error}\n{machine.console()[-1500:]}")
-
-
 def scenario(lab, built, given):
     built(given.preset, "ccmd", "hapaird", "hapair", "hapair-reserve")
     for setup in given.setup or SETUPS:
@@ -276,8 +267,7 @@ def scenario(lab, built, given):
             Failures(failure_lab, pools, disks).run([case for case in cases if case in (given.case or cases)],
                                                     given.node or ("alpha", "beta"))
         except MachineError:
-            for server in failure_lab.servers:
-                describe(server)
+            keep_logs(failure_lab)
             raise
         finally:
             failure_lab.down()

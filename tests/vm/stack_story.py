@@ -4,6 +4,7 @@ import json
 from contextlib import contextmanager
 
 from early_boot import show
+from failure_logs import keep_logs
 from install import expect
 from machine import MachineError
 from stack_lab import LONG_S, Server, StackLab, wait
@@ -174,8 +175,6 @@ def run_in_lab(lab, preset, pools, work, lab_class=StackLab):
     try:
         work(stack_lab)
     except MachineError:
-        for machine in stack_lab.machines.values():
-            if machine.pid():
-                show(machine.run("hapair status; hapair events --last 30; journalctl -b --no-pager -n 30")[1])
+        keep_logs(stack_lab)
         raise
     lab.down()

@@ -9,7 +9,8 @@ from dataclasses import replace
 import failure_array
 from early_boot import show
 from failure_lab import PASSWORD
-from failures import SHORT_LIMITS, describe
+from failure_logs import keep_logs
+from failures import SHORT_LIMITS
 from install import expect
 from kernel import quietly
 from machine import MachineError
@@ -221,8 +222,7 @@ def scenario(lab, built, given):
     try:
         Year(site, site.set_up(given.preset)).run(given.job or JOBS)
     except MachineError:
-        for server in site.servers:
-            describe(server)
+        keep_logs(site)
         raise
     finally:
         site.down()
