@@ -197,7 +197,7 @@ class Nodes(fencing_test.Pair):
         self.wait_served("pool-b", "alpha")
         self.pair.pause(8)  # longer than fencing.off_ms
         self.assertFalse(self.nodes["beta"].is_on)
-        self.assertIn("its power is off; switch it on", self.hapair("alpha", "health").stdout)
+        self.assertIn("Next: switch beta on", self.hapair("alpha", "health").stdout)
         self.assert_safe()
 
     def test_a_node_comes_back_although_hapaird_is_killed_and_the_bmc_refuses_once(self):

@@ -82,10 +82,6 @@ NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
               : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way)};
 }
 
-bool last_fence_failed(const EngineState& view) {
-  return view.history.last() && view.history.last()->result != FenceResult::confirmed;
-}
-
 bool fence_has_failed(const EngineState& view, PoolIndex pool) {
   const bool unrepaired = view.fence.devices_broken() && last_fence_failed(view) &&
                           view.partner.verdict() == Verdict::unreachable &&

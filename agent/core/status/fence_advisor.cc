@@ -41,4 +41,8 @@ NodeReason fence_obstacle(const EngineState& view, FenceRule rule) {
   return {};
 }
 
+bool last_fence_failed(const EngineState& view) {
+  return view.history.last() && view.history.last()->result != FenceResult::confirmed;
+}
+
 }  // namespace hapair::agent

@@ -8,5 +8,6 @@ namespace hapair::agent {
 
 // What keeps the partner from being fenced, and what to repair. Empty unless waits_for_proof(rule).
 NodeReason fence_obstacle(const EngineState& view, FenceRule rule);
+bool last_fence_failed(const EngineState& view);
 
 }  // namespace hapair::agent

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "agent/core/model/transitions.h"
+#include "agent/core/status/fence_advisor.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -234,7 +235,8 @@ std::string under_way(const EngineState& view) {
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     const PoolMachine& pool = view.pools[i];
     const std::string_view name = view.config.pools[i].name.view();
-    if (pool.in(PoolState::fencing) && pool.claim().fence_failed) continue;  // allow a reload to fix the devices
+    // Allow a reload to fix the devices. The wait for the next round can be long.
+    if (pool.in(PoolState::fencing) && (pool.claim().fence_failed || last_fence_failed(view))) continue;
     if (!pool.at_rest() && !pool.in(PoolState::probing, PoolState::asking, PoolState::released)) {
       return fmt::format("{} is {}", name, text_of(pool.state()));
     }

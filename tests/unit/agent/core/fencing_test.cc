@@ -115,5 +115,20 @@ TEST_F(EngineContract, takes_no_pool_on_a_power_query_that_began_before_its_clai
   EXPECT_EQ(state(), PoolState::acquiring);
 }
 
+TEST_F(EngineContract, AcceptsAReloadBetweenFailedFenceRounds) {
+  settle();
+  step(Durable{verdict(Verdict::unreachable).persist->generation});
+  step(Durable{UINT64_MAX});
+  EXPECT_EQ(engine_->under_way(), "b is being fenced");
+  step(FenceDone{{FenceResult::failed, "ipmi", "wrong password", Duration{}}});
+  ASSERT_EQ(state(), PoolState::fencing);
+  ASSERT_EQ(engine_->under_way(), "");
+  const EngineConfig next = engine_->config();
+  engine_->take_policy(now_, next, true);
+  now_ += next.policy.fence_retry;
+  EXPECT_EQ(count<StartFence>(step(Tick{})), 1);
+  EXPECT_EQ(engine_->under_way(), "b is being fenced");
+}
+
 }  // namespace
 }  // namespace hapair::agent
