@@ -16,6 +16,7 @@
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
 #include "agent/daemon/service_summary.h"
+#include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/status_report.h"
 #include "agent/types/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -472,6 +473,8 @@ void Agent::sample_load() {
   if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
   if (const auto strain = load_.take(sample)) {
     link_.widen(strain->factor);
+    set_service_timeout(
+        service_timeout_under_load(configured_service_timeout(), strain->factor > 1, engine_.config().policy));
     step(LocalStrained{*strain});
   }
   for (const heartbeat::ClockJump kind : clocks_.take(sample)) {

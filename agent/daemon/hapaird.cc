@@ -6,7 +6,6 @@
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -21,6 +20,7 @@
 #include "agent/config/programs_missing.h"
 #include "agent/daemon/agent.h"
 #include "agent/daemon/resources/io_check.h"
+#include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/startup.h"
 #include "agent/health/readiness/need_check.h"
 #include "agent/proof/corosync/quorum_watch.h"
@@ -50,14 +50,6 @@ struct LoopRelease {
 using Loop = std::unique_ptr<sd_event, LoopRelease>;
 
 void complain(const std::string& line) { std::fprintf(stderr, "<3>hapaird: %s\n", escaped(line).c_str()); }
-
-// Sets the service manager's watchdog to its configured timeout, or to `at_least`. Does nothing if there is none.
-void set_watchdog_timeout(std::chrono::microseconds at_least) {
-  std::uint64_t configured_us = 0;
-  if (sd_watchdog_enabled(0, &configured_us) <= 0) return;
-  const std::uint64_t timeout_us = std::max(configured_us, static_cast<std::uint64_t>(at_least.count()));
-  sd_notify(0, ("WATCHDOG_USEC=" + std::to_string(timeout_us)).c_str());
-}
 
 int on_signal(sd_event_source* /*source*/, const signalfd_siginfo* info, void* agent) {
   static_cast<Agent*>(agent)->shut_down(info->ssi_signo == SIGINT);
@@ -143,12 +135,12 @@ int run(AgentConfig config, const StartNotes& notes) {
     return 1;
   }
   // The first ping starts the service manager's watchdog, so it must come after the start.
-  set_watchdog_timeout({});
+  set_service_timeout({});
   sd_event_set_watchdog(loop.get(), 1);
   sd_notify(0, "READY=1\nSTATUS=running; see hapair status");
   const int status = sd_event_loop(loop.get());
   if (status == 0 && agent.restarts_in_place()) {
-    set_watchdog_timeout(kRestartInPlaceTimeout);
+    set_service_timeout(kRestartInPlaceTimeout);
     return kRunAgain;
   }
   if (status == 0 && !agent.leaves_pools_running()) accepted.remove();

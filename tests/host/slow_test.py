@@ -50,7 +50,7 @@ class SlowNode(smb_test.WithPair):
         writer.wait_writes()
         self.assertEqual([event["text"] for kind in HARM for event in pair.events(node, kind)], [])
         self.assertEqual(pair.servers[node].show("hapaird.service", "NRestarts"), "1")
-        self.assertEqual(pair.servers[node].show("hapaird.service", "WatchdogUSec"), "3s")
+        self.assertIn(pair.servers[node].show("hapaird.service", "WatchdogUSec"), ("3s", "12s"))
         self.assertEqual((writer.finish(), writer.lines("error")), (0, []))
 
     def test_alpha_keeps_serving_through_a_restart_and_a_new_pool(self):
@@ -58,6 +58,26 @@ class SlowNode(smb_test.WithPair):
 
     def test_beta_keeps_serving_through_a_restart_and_a_new_pool(self):
         self.restart_and_add_a_pool("beta")
+
+    def test_systemd_waits_for_an_overloaded_hapaird_but_replaces_a_hung_one(self):
+        def show(name):
+            return self.pair.servers["alpha"].show("hapaird.service", name)
+
+        def overload():
+            self.pair.shell("alpha", f"kill -STOP {pid}; sleep 1; kill -CONT {pid}")
+            wait_until(lambda: show("WatchdogUSec") == "12s", "the timeout grows")
+        self.set_up(self.pair.pool("office", "alpha", 10))
+        pid = show("MainPID")
+        overload()
+        self.pair.shell("alpha", f"kill -STOP {pid}; sleep 5; kill -CONT {pid}")
+        self.wait_level("ok")
+        self.assertEqual(show("MainPID"), pid)
+        overload()
+        self.pair.shell("alpha", f"kill -STOP {pid}")
+        wait_until(lambda: show("MainPID") not in (pid, "0"), "hapaird is replaced")
+        self.wait_level("ok")
+        self.assertEqual([event["text"] for node in NUMBERS for kind in HARM
+                          for event in self.pair.events(node, kind)], [])
 
     def test_a_missing_disk_is_never_ok_during_a_restart_or_an_apply(self):
         pair = self.pair
