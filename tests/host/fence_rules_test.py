@@ -7,6 +7,7 @@ import signal
 import sys
 import threading
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -118,6 +119,21 @@ class Nodes(fencing_test.Pair):
         self.wait("the round ends", lambda: "fencing was not confirmed" in self.status("alpha").get("reason", ""))
         self.set_device("alpha", {"type": "ipmi", "options": bmc.options_for("beta", "ipmi")})
         self.wait_served("pool-b", "alpha")
+        self.assert_safe()
+
+    def test_a_reload_outlasts_a_brief_silence(self):
+        self.start()
+        self.wait_health("ok")
+        since_ns = self.nodes["alpha"].freeze()
+        self.wait("pool-a is claimed", lambda: self.status("beta")["pools"][0]["state"] == "fencing")
+        device = {"type": "ipmi", "options": bmc.options_for("alpha", "ipmi"), "timeout_ms": 19000}
+        with ThreadPoolExecutor() as executor:
+            reload = executor.submit(self.set_device, "beta", device)
+            self.wait_event("beta", "reload-refused", since_ns)
+            disturbances.thaw(self.nodes["alpha"])
+            reload.result()
+        self.wait_health("ok")
+        self.assertEqual(disturbances.fenced(self.world, since_ns), [])
         self.assert_safe()
 
     def test_a_slow_bmc_is_measured_and_the_event_is_on_disk_first(self):

@@ -5,6 +5,7 @@
 #include <array>
 #include <functional>
 #include <string_view>
+#include <tuple>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/core/model/transitions.h"
@@ -17,6 +18,8 @@ namespace {
 using control::v1::StatusReply;
 
 constexpr Duration kRestartTimeout = std::chrono::minutes(2);
+constexpr Duration kBusyWait = std::chrono::seconds(4);
+constexpr int kBusyRetries = 4;
 
 bool no_pool_moves(const StatusReply& status) {
   constexpr std::array<std::string_view, 7> kMoving{"requesting", "claiming", "fencing",  "acquiring",
@@ -26,12 +29,30 @@ bool no_pool_moves(const StatusReply& status) {
 }
 
 std::expected<StatusReply, Failure> wait_for_status(const Common& common, const std::string& what,
-                                                    const std::function<bool(const StatusReply&)>& done) {
+                                                    const std::function<bool(const StatusReply&)>& done,
+                                                    Duration timeout = kRestartTimeout) {
   const SystemClock clock;
-  for (const Instant end = clock.now() + kRestartTimeout; clock.now() < end; ::usleep(100'000)) {
+  for (const Instant end = clock.now() + timeout; clock.now() < end; ::usleep(100'000)) {
     if (const OptionalStatus status = optional_status(common); status && done(*status)) return *status;
   }
   return std::unexpected(Failure{Exit::failed, "timed out waiting until " + what + "; see hapair status"});
+}
+
+std::expected<ReloadOutcome, Failure> reload_once(const Common& common) {
+  control::v1::Request request;
+  request.mutable_reload();
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error());
+  const control::v1::CommandReply& answer = reply->command();
+  constexpr std::string_view kUnderWay = "applying: ";
+  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
+    return ReloadOutcome{answer.accepted(), answer.reason()};
+  const auto outcome = wait_for_reload(common);
+  if (!outcome) return std::unexpected(outcome.error());
+  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason().substr(kUnderWay.size())};
+  return ReloadOutcome{
+      false, (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused(),
+      outcome->partly_applied()};
 }
 
 }  // namespace
@@ -55,21 +76,15 @@ std::expected<void, Failure> wait_for_stored_standby(const Common& common) {
   return {};
 }
 
+// Even a brief silence of the partner makes hapaird busy, and a refusal can leave the nodes with different files.
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
-  control::v1::Request request;
-  request.mutable_reload();
-  const auto reply = ask(common, request);
-  if (!reply) return std::unexpected(reply.error());
-  const control::v1::CommandReply& answer = reply->command();
-  constexpr std::string_view kUnderWay = "applying: ";
-  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
-    return ReloadOutcome{answer.accepted(), answer.reason()};
-  const auto outcome = wait_for_reload(common);
-  if (!outcome) return std::unexpected(outcome.error());
-  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason().substr(kUnderWay.size())};
-  return ReloadOutcome{
-      false, (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused(),
-      outcome->partly_applied()};
+  for (int retries = 0;; ++retries) {
+    auto outcome = reload_once(common);
+    const bool busy = outcome && !outcome->accepted && outcome->reason.contains("; reload again when ");
+    if (!busy || retries == kBusyRetries) return outcome;
+    ::sleep(1);  // the status does not show every cause
+    std::ignore = wait_for_status(common, "no pool is moving", no_pool_moves, kBusyWait);
+  }
 }
 
 std::expected<void, Failure> systemctl(std::vector<std::string> words) {
