@@ -1,6 +1,6 @@
 """SCSI-3 persistent reservations, in three machines: alpha and beta are a whole pair, and gamma has the disk of each pool (the
 kernel's iSCSI target) and the clients. alpha is cut off from beta, and from nothing else: it still reaches its disk, and its
-clients still reach it. beta must preempt it, and from then on the disk refuses what alpha writes."""
+clients still reach it. Both keep serving until an operator forces a takeover. From then on the disk refuses what alpha writes."""
 
 import json
 import os
@@ -34,6 +34,10 @@ class StorageMachine(Machine):
     """One of three: alpha and beta with a link between them, each with another to gamma."""
     names = (*NODES, STORE)
     memory_mb = 400
+    processor = "Nehalem"  # the signs of life start many programs; see StackMachine
+
+    def boot_words(self, fabric):
+        return f"{super().boot_words(fabric)} norandmaps"
 
     def links(self):
         return {"alpha": [("beta", 0), (STORE, 0)], "beta": [("alpha", 0), (STORE, 1)],
@@ -206,6 +210,11 @@ class Story:
         self.cut_ms = {node: time.monotonic() * 1000 + offset_ms for node, offset_ms in offsets_ms.items()}
         alpha.qmp("set_link", name="rail0", up=False)
         show("alpha's link to beta is cut; it reaches its disk, and its client reaches it")
+        for node in NODES:
+            pair.wait(lambda n=node: self.told(n, "shows life on its disks"), f"{node} sees that its partner lives")
+        self.taken_in_order()
+        self.expect(not self.logged("beta", "fence-started"), "beta does not fence a partner that shows life")
+        pair.machines["beta"].must("hapair takeover pool-a --force", pair.patience_s)
         pair.wait(lambda: pair.pool_states("beta").get("pool-a") == "serving", "beta serves pool-a")
         self.show_records("beta", ("verdict", "fence", "pool-serving"))
         pair.wait(lambda: pair.acknowledged("pool-a")[0].get("beta", 0) > 20, "the client of pool-a writes to beta")
@@ -225,11 +234,8 @@ class Story:
         refusals = pair.store.must("cat /tmp/pool-a.client").splitlines()
         show(f"its client was refused {len(refusals)} times, {refusals[-1] if refusals else 'never'}")
         pair.wait(lambda: pair.pool_states("alpha").get("pool-a") not in ("serving", "stopping"), "alpha has stopped pool-a")
-        # Its own link is down, so its turn comes after both device timeouts.
-        pair.wait(lambda: self.logged("alpha", "fence-started"), "it is alpha's turn to fence")
-        pair.wait(lambda: self.logged("alpha", "fence-failed"), "alpha's fence device answers")
         self.show_records("alpha", ("verdict", "fence", "resource", "pool"))
-        self.expect(self.told("alpha", "itself preempted"), "alpha's own fence of beta is refused")
+        self.expect(not self.logged("alpha", "fence-started"), "alpha does not fence beta")
         self.expect(self.told("alpha", "this node is not registered; the disk is reserved under beta's key"),
                     "alpha's records tell of the lost reservation")
         self.owner_is("beta", "pool-a")
@@ -243,11 +249,8 @@ class Story:
         return any(words in record["text"] for record in self.pair.records(node, self.cut_ms[node]))
 
     def heal(self):
-        """Pool-a failed at home, so it comes back when an operator says there that the cause is gone."""
         pair = self.pair
         pair.machines["alpha"].qmp("set_link", name="rail0", up=True)
-        pair.wait(lambda: pair.pool_states("alpha") == {"pool-a": "elsewhere", "pool-b": "elsewhere"}, "alpha knows that beta serves both")
-        pair.machines["alpha"].must("hapair takeover pool-a --wait", pair.patience_s)
         pair.wait_well()
         before = pair.acknowledged("pool-a")[0].get("alpha", 0)
         pair.wait(lambda: pair.acknowledged("pool-a")[0].get("alpha", 0) > before + 20, "the client of pool-a writes to alpha again")
