@@ -12,4 +12,5 @@ target_include_directories(test_example_type BEFORE PRIVATE ${CMAKE_CURRENT_BINA
 
 add_test(NAME NewType.DoesNotCompileWithoutItsUsages
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++2b -fsyntax-only -DWITHOUT_USAGES -I${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/example_type.cc)
-set_tests_properties(NewType.DoesNotCompileWithoutItsUsages PROPERTIES PASS_REGULAR_EXPRESSION "error: [^\n]*abstract.*usages")
+set_tests_properties(NewType.DoesNotCompileWithoutItsUsages PROPERTIES PASS_REGULAR_EXPRESSION
+  "error: [^\n]*abstract.*usages;method 'usages'.*error: [^\n]*abstract")  # from gcc or clang
