@@ -126,13 +126,15 @@ class Failures:
         expect(not self.lab.power[victim].on, f"{survivor.node} serves alone, and has left {victim.node} off")
         self.lab.power[victim].switch(True)
 
-    def is_harmless(self, what, disturb):
+    def is_harmless(self, what, disturb, may_move=None):
         events = [self.since(server) for server in self.lab.servers]
         disturb()
         self.wait_redundant()
         harm = [event["text"] for each in events for event in each()
                 if event["kind"] in ("fence-started", "permit", "resource-stopped")]
-        expect(not harm, f"{what} causes no fence and no move {harm or ''}".strip())
+        if may_move:
+            harm = [text for text in harm if not re.match(rf"{may_move.name}(/|: .*permit released)", text)]
+        expect(not harm, f"{what} causes no fence and no needless move {harm or ''}".strip())
 
     def switch(self, first):
         def reboot():
@@ -143,7 +145,9 @@ class Failures:
             for server in servers:
                 server.set_ports(True, *ports)
                 time.sleep(5)
-        self.is_harmless("a reboot of the only switch", reboot)
+        # Through a mailbox disk, the second node learns that clients can reach only the first for 5 s.
+        self.is_harmless("a reboot of the only switch", reboot,
+                         None if self.lab.reservable else self.pool_of(self.partner_of(first)))
 
     def array_pause(self, _server):
         """One pool has multipath, and the other a single path."""
