@@ -25,6 +25,14 @@ def seconds_left(until):
     return max(0.0, until - time.monotonic())
 
 
+def counter_rate_option():
+    """The emulated time stamp counter is the host's. A guest that measures its rate on a busy host can be wrong
+    severalfold, and all of its timeouts with it. On x86, a BogoMIPS is 500 kHz of that counter."""
+    with open("/proc/cpuinfo", encoding="utf-8") as file:
+        found = re.search(r"(?ms)\bconstant_tsc\b.*?^bogomips\s*: ([0-9.]+)", file.read())
+    return f"tsc_early_khz={round(float(found[1]) * 500)}" if found else ""
+
+
 class Machine:
     names = NODES  # of all machines of the lab
 
@@ -64,12 +72,13 @@ class Machine:
     def start(self, kernel_image, initramfs, fabric, owned):
         """`owned`: it ends with the process that started it."""
         self.forget()
+        counter_rate = "" if "-icount" in self.clock() else counter_rate_option()
         command = [
             "qemu-system-x86_64", "-name", f"hapair-lab-{self.node}", "-pidfile", self.path("pid"),
             "-machine", "q35", "-cpu", self.processor, *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
             "-no-user-config", "-display", "none", "-kernel", kernel_image, "-initrd", initramfs,
             "-append", "console=ttyS0 quiet panic=0 nokaslr mitigations=off tsc=reliable no_timer_check random.trust_cpu=on "
-                       f"{self.naming} {self.boot_words(fabric)}",
+                       f"{counter_rate} {self.naming} {self.boot_words(fabric)}",
             "-chardev", f"file,id=console,path={self.path('console')}", "-serial", "chardev:console",
             "-chardev", f"socket,id=control,path={self.path('control')},server=on,wait=off",
             "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=control,name=control,nr=1",
