@@ -16,7 +16,6 @@
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
 #include "agent/daemon/service_summary.h"
-#include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/status_report.h"
 #include "agent/types/reservation/held_record.h"
 #include "ccm/base/overloaded.h"
@@ -471,10 +470,11 @@ void Agent::sample_load() {
   heartbeat::LocalSample sample = sample_local_state(*clock_);
   sample.latest = link_.take_latest();
   if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
-  if (const auto strain = load_.take(sample)) {
+  const auto strain = load_.take(sample);
+  if (const auto timeout = service_timeout_.update(sample.when, load_.strain().factor > 1, engine_.config().policy))
+    set_service_timeout(*timeout);
+  if (strain) {
     link_.widen(strain->factor);
-    set_service_timeout(
-        service_timeout_under_load(configured_service_timeout(), strain->factor > 1, engine_.config().policy));
     step(LocalStrained{*strain});
   }
   for (const heartbeat::ClockJump kind : clocks_.take(sample)) {

@@ -33,6 +33,7 @@
 #include "agent/daemon/reloader.h"
 #include "agent/daemon/replication_service.h"
 #include "agent/daemon/resources/vetoes.h"
+#include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/sign_service.h"
 #include "agent/proof/pacemaker/cluster_reporter.h"
 #include "ccm/base/fd.h"
@@ -158,6 +159,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   EventSource wakeup_;
   EventSource reset_;
   heartbeat::LocalHealth load_;
+  ServiceTimeout service_timeout_{configured_service_timeout()};
   heartbeat::ClockWatch clocks_;
   EventSource next_poll_;
   std::optional<CommandReply> reply_;

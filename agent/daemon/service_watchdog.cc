@@ -6,10 +6,23 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "heartbeat/timeout_factor.h"
 
 namespace hapair::agent {
+namespace {
+
+// A starved node can run without a delay for some seconds between two stalls.
+constexpr Duration kAfterOverload = std::chrono::seconds(30);
+
+Duration timeout_under_load(Duration configured, const EnginePolicy& policy) {
+  Duration tolerated = policy.agent_silent;
+  if (policy.lease_arbiter != LeaseArbiter::none) tolerated = std::min(tolerated, policy.lease + policy.lease_stop);
+  return std::max(configured, std::min(heartbeat::kMaxTimeoutFactor * configured, tolerated * 2 / 3));
+}
+
+}  // namespace
 
 Duration configured_service_timeout() {
   std::uint64_t timeout_us = 0;
@@ -24,11 +37,10 @@ void set_service_timeout(Duration timeout) {
   sd_notify(0, ("WATCHDOG_USEC=" + std::to_string(timeout_us)).c_str());
 }
 
-Duration service_timeout_under_load(Duration configured, bool overloaded, const EnginePolicy& policy) {
-  if (!overloaded) return configured;
-  Duration tolerated = policy.agent_silent;
-  if (policy.lease_arbiter != LeaseArbiter::none) tolerated = std::min(tolerated, policy.lease + policy.lease_stop);
-  return std::max(configured, std::min(heartbeat::kMaxTimeoutFactor * configured, tolerated * 2 / 3));
+std::optional<Duration> ServiceTimeout::update(Instant now, bool overloaded, const EnginePolicy& policy) {
+  if (overloaded) longer_until_ = now + kAfterOverload;
+  const Duration timeout = now < longer_until_ ? timeout_under_load(configured_, policy) : configured_;
+  return std::exchange(current_, timeout) == timeout ? std::nullopt : std::optional(timeout);
 }
 
 }  // namespace hapair::agent

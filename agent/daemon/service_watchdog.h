@@ -1,6 +1,8 @@
 // The timeout after which the service manager kills a hapaird that does not respond.
 #pragma once
 
+#include <optional>
+
 #include "agent/core/model/engine_events.h"
 #include "ccm/base/time.h"
 
@@ -15,6 +17,17 @@ void set_service_timeout(Duration timeout);
 // An overloaded node gets more time, because a restart needs far more CPU than the late loop does. Any overload gets
 // the largest factor, because a starved loop cannot ask for more.
 // A hapaird that really hangs must still be replaced before its node is fenced or reset. Pure.
-Duration service_timeout_under_load(Duration configured, bool overloaded, const EnginePolicy& policy);
+class ServiceTimeout {
+ public:
+  explicit ServiceTimeout(Duration configured) : configured_(configured), current_(configured) {}
+
+  // Returns the timeout if it has changed.
+  std::optional<Duration> update(Instant now, bool overloaded, const EnginePolicy& policy);
+
+ private:
+  Duration configured_;
+  Duration current_;
+  Instant longer_until_ = Instant::min();
+};
 
 }  // namespace hapair::agent
