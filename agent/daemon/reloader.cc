@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agent/core/messages/reload_again.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/reload_plan.h"
 #include "agent/types/resource_type.h"
@@ -99,7 +100,7 @@ CommandReply Reloader::reload(const std::string& by) {
   auto pending = prepare(by);
   if (!pending) return refuse(by, pending.error());
   if (const std::string busy = hooks_.busy(); !pending->change.at_once.empty() && !busy.empty())
-    return refuse(by, busy + "; reload again when that has finished");
+    return refuse(by, fmt::format("{}{}that has finished", busy, msg::kReloadAgain));
   refused_.clear();
   if (pending->steps.empty()) return apply(std::move(*pending));
   pending_ = std::move(*pending);

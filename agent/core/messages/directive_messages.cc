@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "agent/core/messages/reload_again.h"
 #include "agent/core/model/event_kinds.h"
 
 namespace hapair::agent::msg {
@@ -102,7 +103,7 @@ std::string ReturnsAutomatically::render(const Names& names) const {
 std::string ChangeFailed::render(const Names& names) const {
   switch (obstacle) {
     case ChangeObstacle::busy:
-      return fmt::format("{} is busy ({}); reload again when it is serving or has stopped", names.pool, detail);
+      return fmt::format("{} is busy ({}){}it is serving or has stopped", names.pool, detail, kReloadAgain);
     case ChangeObstacle::interrupted:
       return fmt::format("{} changed its state during the reload ({})", names.pool, detail);
     case ChangeObstacle::action_failed:

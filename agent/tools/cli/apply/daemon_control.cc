@@ -8,6 +8,7 @@
 #include <tuple>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
+#include "agent/core/messages/reload_again.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
@@ -80,7 +81,7 @@ std::expected<void, Failure> wait_for_stored_standby(const Common& common) {
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
   for (int retries = 0;; ++retries) {
     auto outcome = reload_once(common);
-    const bool busy = outcome && !outcome->accepted && outcome->reason.contains("; reload again when ");
+    const bool busy = outcome && !outcome->accepted && outcome->reason.contains(agent::msg::kReloadAgain);
     if (!busy || retries == kBusyRetries) return outcome;
     ::sleep(1);  // the status does not show every cause
     std::ignore = wait_for_status(common, "no pool is moving", no_pool_moves, kBusyWait);
