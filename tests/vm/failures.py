@@ -134,6 +134,8 @@ class Failures:
                 if event["kind"] in ("fence-started", "permit", "resource-stopped")]
         if may_move:
             harm = [text for text in harm if not re.match(rf"{may_move.name}(/|: .*permit released)", text)]
+            harm += [event["text"] for each in events for event in each() if "-> stopping" in event["text"]
+                     and not re.search("clients can reach the partner better|giving it back", event["text"])]
         expect(not harm, f"{what} causes no fence and no needless move {harm or ''}".strip())
 
     def switch(self, first):
