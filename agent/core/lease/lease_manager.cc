@@ -47,6 +47,14 @@ bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
   return !inherited || now >= *inherited - view_.config.policy.lease_stop;
 }
 
+// The disks show a claim, so an expired lease may be renewed there. After its own stall, hapaird tries that before it
+// stops the pool. The attempt counts toward the time for the stop, because the watchdog's deadline does not move.
+Instant LeaseManager::renewal_deadline(PoolIndex pool) const {
+  const Instant until = leases_[pool].until;
+  if (!source_.stores_claims() || !source_.allows_renewal(pool)) return until;
+  return std::clamp(view_.partner.silence().recovered_at(), until, until + view_.config.policy.lease_stop);
+}
+
 void LeaseManager::update(Instant now, PoolIndex pool) {
   partner_leases_.disarm_if_stale(pool);
   if (partner_leases_.may_arm(pool) && source_.confirms_owner(pool)) partner_leases_.arm(pool);
@@ -108,7 +116,7 @@ void LeaseManager::review_offer(Instant now, PoolIndex pool) {
   }
   // After this node has stalled, give the overdue renewal time to complete.
   const bool renewing =
-      basis_.guarded_since() && now < std::min(view_.partner.silence().caught_up_at(), leases_[pool].until);
+      basis_.guarded_since() && now < std::min(view_.partner.silence().caught_up_at(), renewal_deadline(pool));
   if (!fresh(now, pool) && !renewing) give_up(now, pool, problem(now, pool));
 }
 
@@ -201,7 +209,7 @@ std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
                     (machine.awaits_lease() && machine.anything_runs());
   if (!runs || !store_.leased(pool)) return std::nullopt;
-  if (leases_[pool].until != Instant()) return leases_[pool].until;
+  if (leases_[pool].until != Instant()) return renewal_deadline(pool);
   const Instant since_start = view_.lifecycle.started_at() + basis_.duration();
   const std::optional<Instant> inherited = basis_.inherited_deadline();
   return inherited ? std::min(since_start, *inherited - view_.config.policy.lease_stop) : since_start;

@@ -78,6 +78,7 @@ class LeaseManager {
   [[nodiscard]] bool partner_leaves() const;
   [[nodiscard]] bool can_offer(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool fresh(Instant now, PoolIndex pool) const;
+  [[nodiscard]] Instant renewal_deadline(PoolIndex pool) const;
   [[nodiscard]] bool lapsed(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool left_running(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> watchdog_deadline(PoolIndex pool) const;
