@@ -259,6 +259,16 @@ class OlderFeatures(Servers):
         self.edit("alpha", '"name": "pool-a"', '"name": "pool-z"')
         self.assertIn("is held stopped", self.hapair("alpha", "apply", status=1).stderr)
 
+    def test_a_change_waits_for_a_slow_start_on_the_partner(self):
+        self.set_up_pair()
+        slow = {"name": "slow", "type": "ocf:heartbeat:Delay",
+                "parameters": {"startdelay": "40", "stopdelay": "0", "mondelay": "0"}}
+        self.edit("alpha", '"resources": [', f'"resources": [{json.dumps(slow)},')
+        self.hapair("alpha", "apply")
+        self.pair.shell("beta", "hapair takeover")
+        self.hapair("alpha", "pool", "add", self.pool("b", "beta", 101))
+        self.assert_applied("alpha")
+
     def test_one_of_two_simultaneous_changes_succeeds(self):
         self.set_up_pair()
         pools = {node: self.pool(f"pool-{node}", node, 100 + number) for node, number in NUMBERS.items()}

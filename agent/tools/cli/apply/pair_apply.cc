@@ -44,6 +44,7 @@ class PairApply {
     add_outdated_hold(plans_, nodes_[kPartnerNode].name(), options_.partner_down, steps);
     report_.show_plan(request_.notes, plans_, steps);
     if (options_.dry_run) return report_.finish(std::nullopt, {});
+    if (!steps.empty()) wait_for_starts_and_stops(common_, std::bind_front(&ApplyReport::waiting_for, &report_));
     const OptionalStatus before = optional_status(common_);
     for (const OrderedStep& step : steps) {
       report_.step_begins(step);

@@ -51,6 +51,25 @@ bool wait_until_connected(const Common& common, Duration limit) {
   return false;
 }
 
+void wait_for_starts_and_stops(const Common& common, const std::function<void(const std::string&)>& waiting) {
+  const auto busy = [](const std::string& state) {
+    return state == agent::PoolState::requesting || state == agent::PoolState::acquiring ||
+           state == agent::PoolState::starting || state == agent::PoolState::stopping ||
+           state == agent::PoolState::releasing;
+  };
+  const SystemClock clock;
+  std::set<std::string> told;
+  for (const Instant end = clock.now() + std::chrono::minutes(2); clock.now() < end; ::usleep(kSettlingPollUs)) {
+    const OptionalStatus status = optional_status(common);
+    if (!is_connected(status)) return;
+    const auto pool = std::ranges::find_if(status->pools(), [&busy](const control::v1::PoolStatus& each) {
+      return busy(each.state()) || busy(each.partner_state());
+    });
+    if (pool == status->pools().end()) return;
+    if (told.insert(pool->name()).second) waiting("the start or stop of " + pool->name());
+  }
+}
+
 OptionalStatus wait_for_partner_down(const Common& common) {
   const SystemClock clock;
   for (const Instant end = clock.now() + std::chrono::seconds(10);; ::usleep(kSettlingPollUs)) {

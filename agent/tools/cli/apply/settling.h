@@ -21,4 +21,7 @@ std::string new_trouble(const OptionalStatus& before, const OptionalStatus& afte
 // none.
 std::string obstacle_to_restart(const OptionalStatus& status);
 
+// Waits a limited time until no pool starts or stops on either node, because such a node refuses a reload.
+void wait_for_starts_and_stops(const Common& common, const std::function<void(const std::string&)>& waiting);
+
 }  // namespace hapair::cli
