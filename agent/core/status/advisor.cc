@@ -140,6 +140,11 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
     }
     if (NodeReason reason = uncommitted_claim_reason(view, i); !reason.empty()) return reason;
   }
+  for (const PoolIndex i : pools) {
+    if (!view.source().expiry_at(i)) continue;
+    return {fmt::format("{} is not taken over yet: the lease of {} has not expired", name_of(view, i), partner),
+            "wait for the takeover, which needs no operator; hapair why shows when it is due"};
+  }
   return {};
 }
 
