@@ -256,7 +256,7 @@ void Agent::exit_if_due() {
 void Agent::run(const Command& command) {
   std::visit(Overloaded{
                  [this](const RunResource& c) { run_resource(c); },
-                 [this](const HurryMonitor& c) { pools_.resources().hurry(c.resource); },
+                 [this](const HurryAction& c) { pools_.resources().hurry(c.resource, c.within); },
                  [this](const CheckStorage& c) { reloader_.check_storage(c); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },

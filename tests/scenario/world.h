@@ -457,6 +457,7 @@ class World {
   struct Resource {
     RealState state = RealState::stopped;
     std::optional<agent::ResourceAction> busy;
+    std::function<void()> cut_short;  // ends the running action as timed out
     std::array<bool, 3> fails{};
     std::array<bool, 3> hangs{};
     bool missing = false;

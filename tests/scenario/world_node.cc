@@ -334,8 +334,11 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       act(index, *action);
     } else if (const auto* check = std::get_if<agent::CheckStorage>(&command)) {
       check_storage(index, *check);
-    } else if (std::holds_alternative<agent::HurryMonitor>(command)) {
-      continue;  // the simulated monitors time out as soon as a hurried one would
+    } else if (const auto* hurry = std::get_if<agent::HurryAction>(&command)) {
+      // The simulated monitors time out as soon as a hurried one would.
+      const agent::ResourceId slot = configuration(index).slot_of(hurry->resource);
+      const Resource& resource = nodes_[index].pools[slot.pool][slot.resource];
+      if (resource.busy == ResourceAction::start) schedule(hurry->within, Scope::node, index, resource.cut_short);
     } else if (const auto* round = std::get_if<agent::StartFence>(&command)) {
       for (const auto& checker : checkers_) checker->on_round(*this, index);
       room_.start_round(index, *round);
@@ -434,8 +437,14 @@ void World::act(NodeIndex index, const agent::RunResource& asked) {
   const bool hangs = resource.hangs[static_cast<std::size_t>(action.action)];
   const Duration time = hangs ? action.timeout : vary(time_of(plan, action.action));
   const std::uint64_t life = node.agent_life;
-  schedule(time, Scope::node, index, [this, index, asked, action, life, hangs, time] {
-    if (nodes_[index].agent_life != life) return;
+  const auto ends_now = [this, index, life, ended = std::make_shared<bool>(false)] {
+    return nodes_[index].agent_life == life && !std::exchange(*ended, true);
+  };
+  resource.cut_short = [this, index, asked, ends_now, began = now_] {
+    if (ends_now()) finish_action(index, asked, true, now_ - began);
+  };
+  schedule(time, Scope::node, index, [this, index, asked, action, ends_now, hangs, time] {
+    if (!ends_now()) return;
     if (hangs || action.resource.pool >= replicated_disks_.size()) return finish_action(index, asked, hangs, time);
     wait_for_copy(index, action, now_ - time + asked.timeout, [this, index, asked, began = now_ - time](bool hung) {
       finish_action(index, asked, hung, now_ - began);

@@ -361,8 +361,9 @@ struct RunResource {
   Duration timeout{};
   DiskCare care = DiskCare::none;
 };
-struct HurryMonitor {  // cuts short a monitor that delays a start or stop; the monitor is still answered
+struct HurryAction {  // shortens the timeout of the resource's running action, which is still answered
   ResourceId resource;
+  Duration within = std::chrono::seconds(1);
 };
 // Asks the kernel whether the pool's storage is free. It need not be answered once another check of the pool, or a
 // start of one of its resources, has followed.
@@ -438,7 +439,7 @@ struct AnswerHold {
   std::uint64_t hold = 0;
   HoldAnswer answer = HoldAnswer::refused;
 };
-using Command = std::variant<RunResource, HurryMonitor, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
+using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
                              AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
                              ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold>;

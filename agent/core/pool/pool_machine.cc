@@ -286,10 +286,19 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
   }
 }
 
+// A start may take much longer than the watchdog allows for the stop that has to follow it.
+void PoolMachine::hurry_starts() {
+  for (std::size_t i = 0; i < config_.pools[index_].resources.size(); ++i) {
+    if (sequence_.status(i).busy == ResourceAction::start)
+      out_.send(HurryAction{{index_, i}, config_.policy.lease_stop / 2});
+  }
+}
+
 std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
   if (state_ == PoolState::probing) return probe(now);
   if (state_ == PoolState::stopping) {
     storage_.cancel();
+    if (stop_cause_ == StopCause::lease) hurry_starts();
     const bool failed = stop_cause_ == StopCause::failure;
     const bool maybe_preempted =
         config_.pools[index_].reserves_disks && (failed || stop_cause_ == StopCause::superseded);
@@ -330,7 +339,7 @@ DiskCare PoolMachine::disk_care(ResourceAction action) const {
 }
 
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
-  for (const std::size_t resource : output.hurried) out_.send(HurryMonitor{{index_, resource}});
+  for (const std::size_t resource : output.hurried) out_.send(HurryAction{{index_, resource}});
   for (const RunAction& run : output.runs)
     out_.send(RunResource{{index_, run.resource}, run.action, run.timeout, disk_care(run.action)});
   for (const ResourceNote& note : output.notes) {

@@ -236,6 +236,7 @@ class PoolMachine {
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
+  void hurry_starts();
   static StopCause stop_cause_of(const Transition& row);
   bool postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts);
   void change_state(Instant now, const Transition& row, const PoolFacts& facts);

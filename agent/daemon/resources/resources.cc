@@ -12,12 +12,6 @@
 
 namespace hapair::agent {
 
-namespace {
-
-constexpr Duration kHurriedMonitor = std::chrono::seconds(1);
-
-}  // namespace
-
 Resources::Resources(sd_event* loop, ProcessRunner& runner, const std::vector<PoolConfig>& pools, ResourcePlaces places,
                      Done done)
     : loop_(loop), runner_(&runner), pools_(&pools), places_(std::move(places)), done_(std::move(done)) {}
@@ -50,11 +44,11 @@ void Resources::skip(ResourceId id, ResourceAction action, ActionResult result) 
   enqueue(id, {}, {});
 }
 
-void Resources::hurry(ResourceId id) {
+void Resources::hurry(ResourceId id, Duration within) {
   const auto it = running_.find(id);
-  if (it == running_.end() || it->second.action != ResourceAction::monitor) return;
-  it->second.hurried = true;
-  if (it->second.process) it->second.process->end_within(kHurriedMonitor);
+  if (it == running_.end() || it->second.action == ResourceAction::stop) return;
+  it->second.hurried = within;
+  if (it->second.process) it->second.process->end_within(within);
 }
 
 void Resources::abandon(ResourceId id) {
@@ -106,7 +100,7 @@ void Resources::launch(ResourceId id) {
     if (result.left_behind != 0) left_behind(id, result.left_behind);
     next(result);
   });
-  if (action.hurried) action.process->end_within(kHurriedMonitor);
+  if (action.hurried) action.process->end_within(*action.hurried);
 }
 
 // While systemd is stopping hapaird, an ordinary stop of a pool's unit would wait until hapaird has exited. In that

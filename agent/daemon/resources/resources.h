@@ -34,8 +34,8 @@ class Resources {
            const ParameterList& corrections = {}, Duration timeout = {});
   // Answers the action with this result, and runs nothing.
   void skip(ResourceId id, ResourceAction action, ActionResult result);
-  // Limits the resource's current monitor to one more second.
-  void hurry(ResourceId id);
+  // Limits the resource's current monitor or start to that much more time.
+  void hurry(ResourceId id, Duration within);
   [[nodiscard]] bool idle(ResourceId id) const { return !running_.contains(id); }
   [[nodiscard]] std::size_t running() const { return running_.size(); }
   // Kills the resource's action. No result follows, and the resource's state is unknown.
@@ -53,7 +53,7 @@ class Resources {
     ResourceAction action = ResourceAction::monitor;
     bool recurring = false;
     Duration monitor_timeout{};
-    bool hurried = false;
+    std::optional<Duration> hurried{};
     ProcessSpec spec{};  // the queued program
     Next next{};
     std::optional<ActionResult> skipped{};

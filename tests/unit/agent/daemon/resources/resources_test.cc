@@ -302,7 +302,7 @@ TEST_F(AResource, WhoseMonitorIsHurriedEndsBeforeItsTimeout) {
   Resources resources(loop_.get(), runner_, pools_, places_,
                       [&](ResourceId, ResourceAction, const ActionResult& result) { got = result; });
   resources.run({0, 0}, ResourceAction::monitor);
-  resources.hurry({0, 0});
+  resources.hurry({0, 0}, std::chrono::seconds(1));
   ASSERT_TRUE(loop_.run_until([&] { return got.has_value(); }));
   EXPECT_EQ(got->outcome, ActionOutcome::timed_out);
 }
