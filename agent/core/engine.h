@@ -69,6 +69,7 @@ class Engine {
   [[nodiscard]] NodeReason pool_reason(PoolIndex pool) const { return agent::pool_reason(state_, pool); }
   [[nodiscard]] std::string implication() const { return verdict_implication(state_); }
   [[nodiscard]] std::string under_way() const { return agent::under_way(state_); }
+  [[nodiscard]] bool turns_fixed() const { return state_.rules.turns_fixed(); }
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const { return agent::pool_report(state_, pool); }
   [[nodiscard]] const PoolSequence& sequence(PoolIndex pool) const { return state_.pools[pool].sequence(); }
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return state_.inhibitions.report(now); }

@@ -88,6 +88,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                 {.step = [this](const Event& event) { step(event); },
                  .log = [this](Record record) { log(std::move(record)); },
                  .busy = [this] { return why_not_now(); },
+                 .turns_fixed = [this] { return engine_.turns_fixed(); },
                  .take_settings = std::bind_front(&Agent::take_settings, this),
                  .set_refused = [this](bool refused) { link_.set_refused_config(refused); },
                  .restart =

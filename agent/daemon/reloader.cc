@@ -33,6 +33,14 @@ void swap_resources_of(AgentConfig& one, AgentConfig& other) {
   }
 }
 
+// A new hapaird counts the turns from its own start. FenceMonitor keeps the length of a turn.
+bool shifts_turns(const AgentConfig& active, const AgentConfig& next) {
+  const EnginePolicy before = engine_config(active).policy;
+  const EnginePolicy after = engine_config(next).policy;
+  return needs_new_engine(active, next) || before.silence != after.silence ||
+         before.takeover_hold != after.takeover_hold || before.fence_delay != after.fence_delay;
+}
+
 }  // namespace
 
 Reloader::Reloader(sd_event* loop, const Clock& clock, AgentConfig& config, PoolServices& pools,
@@ -101,6 +109,12 @@ CommandReply Reloader::reload(const std::string& by) {
   if (!pending) return refuse(by, pending.error());
   if (const std::string busy = hooks_.busy(); !pending->change.at_once.empty() && !busy.empty())
     return refuse(by, fmt::format("{}{}that has finished", busy, msg::kReloadAgain));
+  if (hooks_.turns_fixed() && shifts_turns(config_, pending->next)) {
+    return refuse(by,
+                  fmt::format("this change would shift the turns to fence, so both nodes could lose power. Leave the "
+                              "pools and the takeover timing as they were for now{}{} is back or confirmed down",
+                              msg::kReloadAgain, config_.pair.partner.view()));
+  }
   refused_.clear();
   if (pending->steps.empty()) return apply(std::move(*pending));
   pending_ = std::move(*pending);

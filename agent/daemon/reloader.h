@@ -25,6 +25,7 @@ class Reloader {
     std::function<void(const Event&)> step;
     std::function<void(Record)> log;
     std::function<std::string()> busy;  // the activity that prevents new settings; empty if there is none
+    std::function<bool()> turns_fixed;  // see FenceRules
     std::function<void(AgentConfig, const ConfigChange&)> take_settings;
     std::function<void(bool)> set_refused;  // tells the partner that the file was refused at the start
     std::function<void()> restart;

@@ -136,6 +136,27 @@ class Nodes(fencing_test.Pair):
         self.assertEqual(disturbances.fenced(self.world, since_ns), [])
         self.assert_safe()
 
+    def test_a_reload_in_a_silence_repairs_the_device_but_keeps_the_turns(self):
+        def wrong_password(node, configuration):
+            if node == "beta":
+                configuration["fencing"]["devices"][0]["options"]["password"] = "wrong"
+        self.start(change=wrong_password)
+        self.wait_health("failed", "beta")
+        path = Path(self.world.layout.node("beta", "etc/hapair/hapair.json"))
+        original = path.read_text()
+        self.nodes["alpha"].freeze()
+        self.wait("pool-a is claimed", lambda: self.status("beta")["pools"][0]["state"] == "fencing")
+        for change in (lambda config: config.update(takeover={"silence_ms": 3000}),
+                       lambda config: config["pools"][0].update(home="beta")):
+            configuration = json.loads(original)
+            change(configuration)
+            path.write_text(json.dumps(configuration))
+            self.wait("the reload is refused", lambda: "would shift the turns" in self.hapair("beta", "reload").stderr)
+        path.write_text(original)
+        self.set_device("beta", {"type": "ipmi", "options": bmc.options_for("alpha", "ipmi")})
+        self.wait_served("pool-a", "beta")
+        self.assert_safe()
+
     def test_a_slow_bmc_is_measured_and_the_event_is_on_disk_first(self):
         self.start()
         self.wait_health("ok")

@@ -236,7 +236,8 @@ std::string under_way(const EngineState& view) {
     const PoolMachine& pool = view.pools[i];
     const std::string_view name = view.config.pools[i].name.view();
     // Allow a reload to fix the devices. The wait for the next round can be long.
-    if (pool.in(PoolState::fencing) && (pool.claim().fence_failed || last_fence_failed(view))) continue;
+    const bool needs_repair = pool.claim().fence_failed || last_fence_failed(view) || view.fence.devices_broken();
+    if (pool.in(PoolState::fencing) && needs_repair) continue;
     if (!pool.at_rest() && !pool.in(PoolState::probing, PoolState::asking, PoolState::released)) {
       return fmt::format("{} is {}", name, text_of(pool.state()));
     }

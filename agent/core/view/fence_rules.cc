@@ -214,6 +214,18 @@ TieBreak FenceRules::tie_break() const {
           .own_link_down = view_.partner.silence().own_link_was_down()};
 }
 
+bool FenceRules::turns_fixed() const {
+  const PartnerTracker& partner = view_.partner;
+  if (!split() || !partner.status().heard() || partner.known_down() || partner.went_down() ||
+      !view_.placement().decides_takeovers() || tie_break().partner.acting == Duration{}) {
+    return false;
+  }
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (awaits_proof(i) || view_.pools[i].in(PoolState::elsewhere, PoolState::claiming)) return true;
+  }
+  return false;
+}
+
 bool FenceRules::provable(PoolIndex pool) const {
   return view_.config.policy.fences ||
          (view_.partner_leases.expiry_possible(pool) && !view_.source().partner_keeps_lease()) ||

@@ -40,6 +40,8 @@ class FenceRules {
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
+  // This node may want to fence, and the partner may be taking turns by the timing that it last heard.
+  [[nodiscard]] bool turns_fixed() const;
   // Signs of life on the disks decide whether the silent partner is fenced.
   [[nodiscard]] bool disks_decide() const;
 

@@ -30,7 +30,6 @@ FenceMonitor::FenceMonitor(sd_event* loop, ProcessRunner& runner, const Clock& c
 void FenceMonitor::configure(const std::vector<FenceDeviceConfig>& devices) {
   devices_.clear();
   states_.clear();
-  announced_turn_.reset();
   for (const FenceDeviceConfig& config : devices) {
     type_of(config).prepare(config);
     const TrustEntry stored = store_->get(config);
