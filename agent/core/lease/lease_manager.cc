@@ -13,6 +13,9 @@ namespace {
 
 // How long a shutdown waits for the partner to cancel the leases of pools that keep running.
 constexpr Duration kCancelTimeout = std::chrono::seconds(5);
+// Checks that have failed twice within this time must then work for as long before a new lease. Each lost lease can
+// stop its pool, because an overloaded partner may not agree to the cancellation in time.
+constexpr Duration kSteadyTime = std::chrono::seconds(30);
 
 }  // namespace
 
@@ -28,7 +31,10 @@ void LeaseManager::on_lease_preconditions(Instant now, const LeasePreconditions&
 void LeaseManager::on_checks(Instant now, const std::vector<LeaseSource::Check>& checks) {
   for (const auto& [pool, began, recovered] : checks) {
     Lease& lease = leases_[pool];
-    if (recovered) lease.offer_from = std::max(lease.offer_from, now);
+    if (recovered) {
+      const bool intermittent = now < std::exchange(lease.steady_at, now + kSteadyTime);
+      lease.offer_from = std::max(lease.offer_from, intermittent ? lease.steady_at : now);
+    }
     const std::optional<Instant> guarded = basis_.guarded_since();
     if (!source_.allows_renewal(pool) || !guarded || began < *guarded || !basis_.keeps_promise(pool)) continue;
     if (!source_.stores_claims() && lapsed(now, pool)) continue;

@@ -60,6 +60,7 @@ class LeaseManager {
     Instant until;                          // zero: this hapaird has had none yet
     std::optional<Instant> prepared_until;  // the watchdog's deadline for a lease that is about to begin
     Instant offer_from;                     // no new lease is offered before this time
+    Instant steady_at;                      // when the last failure of the checks stops counting
     bool offered = false;                   // the partner is told that the pool runs under a lease
     bool cancelling = true;                 // initially true, to cancel an earlier hapaird's lease
     std::uint64_t cancel_serial = 1;        // the first status that requests the cancellation
