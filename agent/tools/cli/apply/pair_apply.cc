@@ -45,6 +45,9 @@ class PairApply {
     report_.show_plan(request_.notes, plans_, steps);
     if (options_.dry_run) return report_.finish(std::nullopt, {});
     if (!steps.empty()) wait_for_starts_and_stops(common_, std::bind_front(&ApplyReport::waiting_for, &report_));
+    // A stop may have failed during the wait.
+    if (const std::string conflict = find_conflict(); !conflict.empty())
+      return report_.refuse(Exit::failed, {conflict});
     const OptionalStatus before = optional_status(common_);
     for (const OrderedStep& step : steps) {
       report_.step_begins(step);
