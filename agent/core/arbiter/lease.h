@@ -18,6 +18,7 @@
 //   P5. An owner that cannot renew the lease asks the partner to cancel it. It stays bound until the partner publishes
 //       a status that has seen the request and is not armed, or until the partner is proven down.
 //   P6. A bound owner stops the pool when the lease ends. Its watchdog is not fed beyond `lease_stop` after that.
+//       After its own stall, it may use some of that time to try P2 again.
 //
 // Proof
 //   1. The claimant is armed, so the owner became bound (P3, P4).

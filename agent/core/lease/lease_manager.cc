@@ -53,7 +53,7 @@ bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
   return !inherited || now >= *inherited - view_.config.policy.lease_stop;
 }
 
-// The disks show a claim, so an expired lease may be renewed there. After its own stall, hapaird tries that before it
+// The disks would show a claim, so an expired lease may be renewed. After its own stall, hapaird tries that before it
 // stops the pool. The attempt counts toward the time for the stop, because the watchdog's deadline does not move.
 Instant LeaseManager::renewal_deadline(PoolIndex pool) const {
   const Instant until = leases_[pool].until;
