@@ -118,6 +118,19 @@ class TheWatcher(WorldTest):
         self.assertEqual(result["pools"]["pool-a"]["two_owners_ms"], 0)
         self.assertGreater(result["samples"], 100)
 
+    def test_reports_only_the_pool_that_moved_while_it_was_blocked(self):
+        self.watch()
+        start_pool(self.alpha, self.pool, only=["fs"])
+        wait_until(lambda: self.seen("alpha", "mount"), "alpha's mount is seen")
+        self.world.watcher.process.send_signal(signal.SIGSTOP)
+        stop_pool(self.alpha, self.pool)
+        for pool in POOLS:
+            start_pool(self.beta, pool, only=["fs"])
+        time.sleep(1)  # makes the gap a long one
+        self.world.watcher.process.send_signal(signal.SIGCONT)
+        moved = [each for each in self.world.watcher.finish()["blind_spots"] if "moved" in each]
+        self.assertEqual(moved, ["pool-a moved while the watcher was blocked"])
+
     def test_holds_nothing_against_a_dead_node_that_another_does_with_its_devices(self):
         self.watch()
         start_pool(self.alpha, self.pool, only=["fs"])

@@ -42,7 +42,6 @@ from world.world import check_machine  # noqa: E402
 
 SKIPPED = 77
 PATIENCE_S = 90
-LARGEST_GAP_ALLOWED_MS = 500  # a proof with holes is none
 TWO_AT_ONCE = 0.25
 BOUNDS_MS = (200, 500, 1000, 2000, 5000, 10000, 30000)
 USAGE = __doc__.replace("{faults}", "\n".join(f"                  {name:<14}{fault.what}" for name, fault in FAULTS.items()))
@@ -234,8 +233,8 @@ class Soak:
         doubles = sum(len(pool["intervals"]) for pool in watcher["pools"].values())
         if doubles:
             self.note(f"{doubles} moments with two owners: {json.dumps(watcher['pools'])}")
-        if not 0 < watcher["largest_gap_ms"] <= LARGEST_GAP_ALLOWED_MS:
-            self.note(f"the watcher looked away for {watcher['largest_gap_ms']:.0f} ms: what was then is not known")
+        for blind_spot in watcher["blind_spots"]:
+            self.note(blind_spot)
         return {"moments_with_two_owners": doubles, "samples": watcher["samples"], "largest_gap_ms": round(watcher["largest_gap_ms"], 1)}
 
     def report(self, watched):

@@ -43,7 +43,6 @@ PATIENCE_S = 120
 ONLY_COROSYNC = ("table inet hapair-test {{ chain cut {{ type filter hook input priority 0; ip saddr {partner} udp dport 5400-5412 accept; "
                  "ip saddr {partner} drop; }}; }}")
 STILL_S = 15  # two monitors of each clone and more
-LARGEST_GAP_ALLOWED_MS = 500  # a proof with holes is none
 
 
 class Story:
@@ -227,8 +226,7 @@ class Story:
         watcher = self.cluster.world.watcher.finish()
         two = sum(pool["two_owners_ms"] for pool in watcher["pools"].values())
         self.expect(two == 0, f"never two owners of a pool: {two:.1f} ms in {watcher['samples']} samples")
-        gap = watcher["largest_gap_ms"]
-        self.expect(gap <= LARGEST_GAP_ALLOWED_MS, f"the watcher's longest gap was {gap:.1f} ms")
+        self.expect(not watcher["blind_spots"], "; ".join(watcher["blind_spots"]) or "the watcher saw every move")
 
 
 CASES = ("move", "standby", "maintenance", "deaf", "agent", "failure", "dead", "crash", "hang", "cut")

@@ -1,6 +1,6 @@
 // hapair-demo-watcher SPEC [RESULT]: samples both nodes from outside, several hundred times a second, until SIGTERM. It
 // prints a JSON object for each change in what a node holds. RESULT gets each pool's time with two owners, the number
-// of samples and the largest gap between two.
+// of samples, the largest gap between two, and all long gaps.
 #include <dirent.h>
 #include <poll.h>
 #include <sched.h>
@@ -30,6 +30,7 @@ void on_signal(int) { stop_asked = 1; }
 
 // Scanning tgtd's open files and all loop devices is expensive, so it is done only every few samples.
 constexpr std::uint64_t kSamplesPerSlowLook = 8;
+constexpr Duration kLongGap = std::chrono::milliseconds(500);
 
 class Watch {
  public:
@@ -39,7 +40,8 @@ class Watch {
 
   void sample() {
     const Instant now = clock_.now();
-    const bool slow = samples_ % kSamplesPerSlowLook == 0;
+    const bool after_long_gap = samples_ > 0 && now - last_ > kLongGap;
+    const bool slow = after_long_gap || samples_ % kSamplesPerSlowLook == 0;
     for (NodeView& view : views_) look(view, now, slow);
     for (std::size_t pool = 0; pool < spec_.pools.size(); ++pool) {
       std::size_t owners = count_owners(pool);
@@ -52,6 +54,8 @@ class Watch {
       const Instant seen = clock_.now();
       overlaps_[pool].sample(seen, owners);
     }
+    // The gap includes this sample, which reports what has changed in it.
+    if (after_long_gap) long_gaps_.push_back({{"from_ns", ns_of(last_)}, {"to_ns", ns_of(clock_.now())}});
     if (samples_ > 0) largest_gap_ = std::max(largest_gap_, now - last_);
     if (samples_ == 0) first_ = now;
     last_ = now;
@@ -72,6 +76,7 @@ class Watch {
     return {{"samples", samples_},
             {"watched_ms", ms_of(last_ - first_)},
             {"largest_gap_ms", ms_of(largest_gap_)},
+            {"long_gaps", long_gaps_},
             {"pools", std::move(pools)}};
   }
 
@@ -118,6 +123,7 @@ class Watch {
   Instant first_;
   Instant last_;
   Duration largest_gap_{};
+  json long_gaps_ = json::array();
 };
 
 int write_result(const json& result, const char* file) {
@@ -159,5 +165,6 @@ int main(int argc, char** argv) {
     const timespec pause{.tv_sec = 0, .tv_nsec = std::max<long>(wait, 0)};
     ::ppoll(nullptr, 0, &pause, nullptr);
   }
+  watch.sample();  // ends a gap that has lasted until now
   return argc == 3 ? write_result(watch.result(), argv[2]) : 0;
 }

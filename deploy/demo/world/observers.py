@@ -6,6 +6,7 @@ import signal
 import subprocess
 
 from .command import ENVIRONMENT
+from .coverage import blind_spots
 from .layout import NODES, POOLS, WorldError
 
 
@@ -138,7 +139,8 @@ class Watcher:
         if self.process.wait(10) != 0 or not os.path.exists(self.layout.watch_result):
             raise WorldError("the watcher left no result; nothing is proven")
         with open(self.layout.watch_result, encoding="utf-8") as file:
-            return json.load(file)
+            result = json.load(file)
+        return result | {"blind_spots": blind_spots(result, self.changes())}
 
     def kill(self):
         if self.process is not None and self.process.poll() is None:

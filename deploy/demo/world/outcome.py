@@ -4,8 +4,6 @@ import dataclasses
 
 from .faults import ALSO_RIGHT, POOL, SURVIVOR, VICTIM
 
-# A proof with holes is none: the watcher must have looked at least this often.
-LARGEST_GAP_ALLOWED_MS = 500
 # Of hapair's own share of a takeover, by the permit. By expiry it is the lease that takes its time, by release the partner.
 OWN_SHARE_TARGET_MS = {"fenced": 50, "rebooted": 50}
 
@@ -167,8 +165,7 @@ class Outcome:
             ("the nodes completed their handshake", numbers["handshake_ms"] is not None),
             ("both clients wrote", all(result["writes_acknowledged"] > 0 for result in seen.client_results.values())),
             ("no pool was ever in use on both nodes", numbers["two_owners_ms"] == 0),
-            (f"the watcher sampled at least every {LARGEST_GAP_ALLOWED_MS} ms",
-             0 < numbers["watcher_largest_gap_ms"] <= LARGEST_GAP_ALLOWED_MS),
+            ("the watcher saw every move", not seen.watcher["blind_spots"]),
         ]
         if fault.takeover_due:
             points += [
