@@ -64,7 +64,7 @@ std::expected<void, std::string> write_text(const std::string& path, const std::
 }
 
 // Moves `pid` into this process's cgroup, which is the service's. With cgroup v2, /proc/self/cgroup reads
-// "0::/system.slice/ccmd.service".
+// "0::/ccmd.service".
 std::expected<void, std::string> take_into_own_group(pid_t pid) {
   const auto groups = read_file("/proc/self/cgroup", kMaxFileBytes);
   if (!groups) return std::unexpected(groups.error());

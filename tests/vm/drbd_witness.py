@@ -10,6 +10,11 @@ FORGET_SETUP = ("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/*
                 "/etc/drbd.d/*.res /etc/systemd/system/hapair-drbd.service; sync")
 
 
+def in_parallel(command):
+    return ("systemd-run --collect --unit load -p RuntimeMaxSec=40 "
+            f"sh -c 'for _ in 1 2 3 4 5 6 7 8; do while {command}; do :; done & done; wait'")
+
+
 class WitnessLab(DrbdLab):
     def set_up(self, preset):
         for server in self.servers:
@@ -19,7 +24,7 @@ class WitnessLab(DrbdLab):
 
 class WitnessCases(DrbdCases):
     lab_class = WitnessLab
-    faults = ("mains", "witness-lost", "split", "hang", "join")
+    faults = ("mains", "witness-lost", "split", "hang", "busy", "join")
     procedures = ()
     init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
 
@@ -91,6 +96,19 @@ class WitnessCases(DrbdCases):
         self.pair.wait_writes()
         self.set_replication(True)
         victim.must(f"ip route del {route}")
+        self.expect_no_fence()
+
+    def busy(self, victim):
+        """Readers keep the kernel's storage threads running, and other services want the processor too."""
+        def lost_leases():
+            return sum(event["kind"] == "lease-lost" for event in victim.events())
+        before, boots = lost_leases(), self.lab.power[victim].boots
+        path = next(path for pool, path in self.pair.writers.values() if pool.home == victim.node)
+        self.lab.client.must(in_parallel(f"dd if={path} of=/dev/null bs=4k iflag=direct status=none"), LONG_S)
+        victim.must(in_parallel("true"), LONG_S)
+        for machine in (self.lab.client, victim):
+            wait("the load ends", lambda: machine.run("systemctl is-active load", LONG_S)[0] != 0)
+        expect((lost_leases(), self.lab.power[victim].boots) == (before, boots), f"{victim.node} has kept its lease")
         self.expect_no_fence()
 
     def join(self, victim):
