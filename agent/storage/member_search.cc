@@ -142,10 +142,13 @@ Members members_of_volume_group(const std::string& group, Duration wait_limit) {
 Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope) {
   if (is_zfs_pool_imported(pool)) {
     const Answer output = ask(ToolQuery{ToolQuery::Kind::zfs_disks, pool}.words(), wait_limit);
-    if (!output) return {.gap = output.error()};
-    Members members;
-    for (const std::string& path : vdev_paths_in(*output)) add_device(path, members);
-    return members;
+    if (output) {
+      Members members;
+      for (const std::string& path : vdev_paths_in(*output)) add_device(path, members);
+      return members;
+    }
+    // zpool also fails if the pool was exported meanwhile.
+    if (is_zfs_pool_imported(pool)) return {.gap = output.error()};
   }
   auto signatures = scan(wait_limit, scope);
   if (!signatures) return {.gap = signatures.error()};

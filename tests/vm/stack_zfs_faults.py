@@ -59,6 +59,14 @@ class ScratchMirror:
         self.must("unshare --mount sh -ec 'mount -t tmpfs none /proc/spl/kstat/zfs; mkdir /proc/spl/kstat/zfs/extra; "
                   f"touch /proc/spl/kstat/zfs/extra/objset-0x101; {check}'")
 
+    def check_export_during_check(self):
+        """The pool is exported just before the readiness check asks zpool for its disks."""
+        wrapper = "/usr/local/sbin/zpool"
+        self.must(f"""printf '#!/bin/sh\\n/sbin/zpool export extra; exec /sbin/zpool "$@"' >{wrapper}""")
+        said = self.must(f"chmod +x {wrapper} && hapaird --check-readiness zfs:extra: && rm {wrapper}")
+        expect({line.split()[0] for line in said.splitlines()} == {"reading"}, f"its disks are found: {said}")
+        expect(self.codes("monitor", "start") == [NOT_RUNNING, 0], "the pool was exported")
+
     def check_lost_disks(self):
         self.connect(5)
         self.wait_state("DEGRADED")
@@ -77,4 +85,5 @@ def check_zfs_faults(server):
     mirror.check_smb()
     mirror.check_backup()
     mirror.check_leftover_statistics()
+    mirror.check_export_during_check()
     mirror.check_lost_disks()
