@@ -133,7 +133,8 @@ class Year:
     def grow(self, pool, machine, size_command):
         before = int(machine.must(size_command, LONG_S))
         self.lab.enlarge(pool.name, GROWTH_BYTES)
-        hapair(self.alpha, f"pool grow {pool.name}")
+        printed = hapair(self.alpha, f"pool grow {pool.name}")
+        expect(re.search(r"have (.+) on alpha, and \1 on beta", printed), "both nodes report the same size")
         after = int(machine.must(size_command, LONG_S))
         expect(after > before + GROWTH_BYTES // 2, f"{pool.name} has grown from {before} to {after} bytes")
         expect("No volume or file system had to grow" in hapair(self.beta, f"pool grow {pool.name}"),
