@@ -61,6 +61,7 @@ class ScratchMirror:
 
     def check_export_during_check(self):
         """The pool is exported just before the readiness check asks zpool for its disks."""
+        self.must("blockdev --flushbufs /dev/loop5 /dev/loop6")  # device-mapper writes past their cache
         wrapper = "/usr/local/sbin/zpool"
         self.must(f"""printf '#!/bin/sh\\n/sbin/zpool export extra; exec /sbin/zpool "$@"' >{wrapper}""")
         said = self.must(f"chmod +x {wrapper} && hapaird --check-readiness zfs:extra: && rm {wrapper}")
