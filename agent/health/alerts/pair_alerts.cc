@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/base/os/process.h"
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"

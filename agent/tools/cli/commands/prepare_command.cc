@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "agent/base/os/printable.h"
+#include "agent/config/agent_config.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/render/answer.h"
 #include "agent/types/setup/type_setup.h"
