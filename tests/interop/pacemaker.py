@@ -226,7 +226,7 @@ class Story:
         watcher = self.cluster.world.watcher.finish()
         two = sum(pool["two_owners_ms"] for pool in watcher["pools"].values())
         self.expect(two == 0, f"never two owners of a pool: {two:.1f} ms in {watcher['samples']} samples")
-        self.expect(not watcher["blind_spots"], "; ".join(watcher["blind_spots"]) or "the watcher saw every move")
+        self.expect(not watcher["blind_spots"], "; ".join(watcher["blind_spots"]) or "the watcher had no long gap across a move")
 
 
 CASES = ("move", "standby", "maintenance", "deaf", "agent", "failure", "dead", "crash", "hang", "cut")

@@ -11,7 +11,7 @@ FORGET_SETUP = ("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/*
 
 
 def in_parallel(command):
-    return ("systemd-run --collect --unit load -p RuntimeMaxSec=40 "
+    return ("systemd-run --unit load -p RuntimeMaxSec=40 "
             f"sh -c 'for _ in 1 2 3 4 5 6 7 8; do while {command}; do :; done & done; wait'")
 
 
@@ -108,6 +108,8 @@ class WitnessCases(DrbdCases):
         victim.must(in_parallel("true"), LONG_S)
         for machine in (self.lab.client, victim):
             wait("the load ends", lambda: machine.run("systemctl is-active load", LONG_S)[0] != 0)
+            result = machine.run("systemctl show --value -p Result load; systemctl reset-failed load", LONG_S)[1]
+            expect(result.strip() == "timeout", f"the load on {machine.node} has run until its limit")
         expect((lost_leases(), self.lab.power[victim].boots) == (before, boots), f"{victim.node} has kept its lease")
         self.expect_no_fence()
 

@@ -165,7 +165,7 @@ class Outcome:
             ("the nodes completed their handshake", numbers["handshake_ms"] is not None),
             ("both clients wrote", all(result["writes_acknowledged"] > 0 for result in seen.client_results.values())),
             ("no pool was ever in use on both nodes", numbers["two_owners_ms"] == 0),
-            ("the watcher saw every move", not seen.watcher["blind_spots"]),
+            ("the watcher had no long gap across a move", not seen.watcher["blind_spots"]),
         ]
         if fault.takeover_due:
             points += [

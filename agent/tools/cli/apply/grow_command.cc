@@ -69,8 +69,13 @@ ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const G
     report.step_done(step);
   }
   // ZFS enlarges its partitions, so the owner's first answer is out of date.
-  if (const auto again = nodes.at(owner).call(ApplyStep::rescan, delivery); again && again->is_number_unsigned())
-    bytes.at(owner) = again->get<std::uint64_t>();
+  const auto again = nodes.at(owner).call(ApplyStep::rescan, delivery);
+  if (!again || !again->is_number_unsigned()) {
+    report.add_note(fmt::format("The new size on {} is not known: {}", nodes.at(owner).name(),
+                                again ? "its answer is not a number" : again.error()));
+    return report.finish(std::nullopt, {});
+  }
+  bytes.at(owner) = again->get<std::uint64_t>();
   report.add_note(fmt::format("The disks of {} have {} on {}, and {} on {}.", options.pool, bytes_text(bytes[0]),
                               nodes[0].name(), bytes_text(bytes[1]), nodes[1].name()));
   if (bytes[0] != bytes[1] && pool->has_replication()) report.add_note("The smaller disk limits the pool.");
