@@ -47,6 +47,7 @@ class PoolDriver {
   // Call when maintenance begins or ends.
   void apply_maintenance(Instant now);
   void hurry_monitor(Instant now, const ResourceSuspect& suspect);
+  void hurry_starts(PoolIndex pool) { pools_[pool].hurry_starts(); }
   // Monitors the disk reservations now: the partner may have taken them while this node was paused or cut off.
   void check_reservations(Instant now);
 

@@ -65,8 +65,11 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
     return true;
   }
   const std::optional<msg::LeaseLost> loss = leases_.take_loss(now, pool);
+  if (!loss) return false;
   const std::uint64_t decision = out_.next_decision();
-  if (!loss || !driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision})) return false;
+  const bool stop_begins = driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision});
+  driver_.hurry_starts(pool);
+  if (!stop_begins) return false;
   out_.use_decision(decision);
   out_.log(now, pool, decision, *loss);
   return true;

@@ -213,7 +213,7 @@ bool LeaseManager::claimed(PoolIndex pool) const {
 std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
-                    (machine.awaits_lease() && machine.anything_runs());
+                    machine.stop_awaits_start() || (machine.awaits_lease() && machine.anything_runs());
   if (!runs || !store_.leased(pool)) return std::nullopt;
   if (leases_[pool].until != Instant()) return renewal_deadline(pool);
   const Instant since_start = view_.lifecycle.started_at() + basis_.duration();

@@ -205,7 +205,7 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
   timeout_at_.reset();
   awaited_generation_ = asked_serial_ = 0;
   if (may_run()) storage_.cancel();
-  held_back_ = awaits_lease_ = awaits_retry_ = false;
+  held_back_ = awaits_lease_ = awaits_retry_ = starts_hurried_ = false;
   // The pool was served just before the aborted move, so restart it even during maintenance.
   start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
   if (row.to == PoolState::failed) ++failed_stops_;
@@ -286,8 +286,17 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
   }
 }
 
-// A start may take much longer than the watchdog allows for the stop that has to follow it.
+bool PoolMachine::stop_awaits_start() const {
+  if (!in(PoolState::stopping) || starts_hurried_) return false;
+  for (std::size_t i = 0; i < config_.pools[index_].resources.size(); ++i) {
+    if (sequence_.status(i).busy == ResourceAction::start) return true;
+  }
+  return false;
+}
+
 void PoolMachine::hurry_starts() {
+  if (!stop_awaits_start()) return;
+  starts_hurried_ = true;
   for (std::size_t i = 0; i < config_.pools[index_].resources.size(); ++i) {
     if (sequence_.status(i).busy == ResourceAction::start)
       out_.send(HurryAction{{index_, i}, config_.policy.lease_stop / 2});
@@ -298,7 +307,6 @@ std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
   if (state_ == PoolState::probing) return probe(now);
   if (state_ == PoolState::stopping) {
     storage_.cancel();
-    if (stop_cause_ == StopCause::lease) hurry_starts();
     const bool failed = stop_cause_ == StopCause::failure;
     const bool maybe_preempted =
         config_.pools[index_].reserves_disks && (failed || stop_cause_ == StopCause::superseded);

@@ -152,6 +152,8 @@ class PoolMachine {
   bool take_timeout(Instant now);
   // Makes a stop in progress count as caused by the poison order, so the pool is not released.
   void stop_for_poison();
+  // Call when the lease has ended. A stop waits for running starts, which may take longer than the watchdog allows.
+  void hurry_starts();
 
   // Blocks automatic takeover of the pool until it is allowed again.
   void refuse_takeover() { takeover_refused_ = true; }
@@ -224,6 +226,8 @@ class PoolMachine {
     return write_failed_ || (failed_here() && now < failures_.retry_at());
   }
   [[nodiscard]] const PoolFailures& failures() const { return failures_; }
+  // The stop waits for a start that still has its full timeout.
+  [[nodiscard]] bool stop_awaits_start() const;
   [[nodiscard]] StopCause stop_cause() const { return stop_cause_; }
   // How often the current stop has ended in the state `failed`.
   [[nodiscard]] int failed_stops() const { return failed_stops_; }
@@ -236,7 +240,6 @@ class PoolMachine {
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
-  void hurry_starts();
   static StopCause stop_cause_of(const Transition& row);
   bool postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts);
   void change_state(Instant now, const Transition& row, const PoolFacts& facts);
@@ -271,6 +274,7 @@ class PoolMachine {
   bool held_back_ = false;
   bool awaits_lease_ = false;
   bool start_wanted_ = false;
+  bool starts_hurried_ = false;
   bool overrides_vetoes_ = false;
   bool awaits_retry_ = false;
   PoolFailures failures_;
