@@ -2,10 +2,12 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <optional>
 
+#include "agent/base/os/process_table.h"
 #include "agent/daemon/resources/agent_advice.h"
 #include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/base/os/held_process.h"
@@ -202,7 +204,9 @@ TEST_F(AResource, IsNotToldStoppedWhileAProcessOfAnEarlierStartHangs) {
   EXPECT_EQ(stop.outcome, ActionOutcome::failed);
   EXPECT_THAT(stop.reason, HasSubstr("the agent reports it as stopped, but a process from an earlier action"));
   EXPECT_EQ(result_of(ResourceAction::monitor).outcome, ActionOutcome::failed);
+  const int group = ::getpgid(mount());
   held.let_go();
+  ASSERT_TRUE(loop_.run_until([&] { return !group_exists(group); }));
   EXPECT_EQ(result_of(ResourceAction::monitor).outcome, ActionOutcome::not_running);
   EXPECT_EQ(result_of(ResourceAction::stop).outcome, ActionOutcome::succeeded);
 }
