@@ -85,6 +85,12 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   std::vector<std::string> conflicts;
   for (const Conflict& conflict : pools_.storage().conflicts_in(*next)) conflicts.push_back(conflict.text);
   if (!conflicts.empty()) return std::unexpected(some_of(conflicts, " (hapair check)"));
+  if (hooks_.turns_fixed() && shifts_turns(config_, *next)) {
+    return std::unexpected(
+        fmt::format("this change would shift the turns to fence, so both nodes could lose power. Leave the pools and "
+                    "the takeover timing as they were for now{}{} is back or confirmed down",
+                    msg::kReloadAgain, config_.pair.partner.view()));
+  }
   std::vector<std::string> steps = reload_steps(config_, *next);
   const bool restarts = needs_new_engine(config_, *next);
   return Pending{std::move(*next), std::move(change), by, std::move(steps), restarts};
@@ -109,12 +115,6 @@ CommandReply Reloader::reload(const std::string& by) {
   if (!pending) return refuse(by, pending.error());
   if (const std::string busy = hooks_.busy(); !pending->change.at_once.empty() && !busy.empty())
     return refuse(by, fmt::format("{}{}that has finished", busy, msg::kReloadAgain));
-  if (hooks_.turns_fixed() && shifts_turns(config_, pending->next)) {
-    return refuse(by,
-                  fmt::format("this change would shift the turns to fence, so both nodes could lose power. Leave the "
-                              "pools and the takeover timing as they were for now{}{} is back or confirmed down",
-                              msg::kReloadAgain, config_.pair.partner.view()));
-  }
   refused_.clear();
   if (pending->steps.empty()) return apply(std::move(*pending));
   pending_ = std::move(*pending);

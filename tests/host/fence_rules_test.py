@@ -152,6 +152,7 @@ class Nodes(fencing_test.Pair):
             change(configuration)
             path.write_text(json.dumps(configuration))
             self.wait("the reload is refused", lambda: "would shift the turns" in self.hapair("beta", "reload").stderr)
+            self.assertIn("would shift the turns", self.hapair("beta", "reload", "--dry-run").stderr)
         path.write_text(original)
         self.set_device("beta", {"type": "ipmi", "options": bmc.options_for("alpha", "ipmi")})
         self.wait_served("pool-a", "beta")
