@@ -68,8 +68,8 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
   if (!loss) return false;
   const std::uint64_t decision = out_.next_decision();
   const bool stop_begins = driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision});
+  if (!stop_begins && !view_.pools[pool].stop_awaits_start()) return false;
   driver_.hurry_starts(pool);
-  if (!stop_begins) return false;
   out_.use_decision(decision);
   out_.log(now, pool, decision, *loss);
   return true;

@@ -199,7 +199,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::stopping, E::all_stopped, G::lease_may_return, S::probing,
      "stopped but still owned by this node; waiting for a lease or the partner's agreement"},
     {S::stopping, E::all_stopped, G::taker_is_deaf, S::probing,
-     "stopped for the partner, which is now unreachable; restarting it here"},
+     "stopped for the partner, which is now unreachable; this node keeps it"},
     {S::stopping, E::all_stopped, G::was_stray, S::unsettled,
      "stopped; the owner is unknown until the partner reports"},
     {S::stopping, E::all_stopped, G::retries_here, S::probing,
