@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <array>
+#include "agent/core/model/inhibition.h"
 #include "agent/core/model/service_state.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/pool/pool_sequence.h"
 #include "agent/health/hold_list.h"
 #include "agent/health/replication_checks.h"
 #include "ccm/base/enum_text.h"
@@ -46,6 +48,19 @@ Service service_of(const StatusReply& status, const PoolStatus& pool, const Find
   return {pool.stopped() ? ServiceState::stopped : ServiceState::not_served};
 }
 
+void check_probe(const StatusReply& status, const PoolStatus& pool, Findings& findings) {
+  const std::string& name = pool.name();
+  const auto is_maintenance = [](const auto& each) { return each.what() == Inhibited::maintenance; };
+  const auto is_stopped = [](const auto& each) { return each.state() == ResourceState::stopped; };
+  const bool in_maintenance = pool.maintenance() || std::ranges::any_of(status.inhibitions(), is_maintenance);
+  if (!in_maintenance || std::ranges::none_of(pool.resources(), is_stopped))
+    return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
+  findings.warn({"pool", "", name + " is not fully running, and is not started during maintenance",
+                 pool.maintenance() ? run_on("", "hapair pool maintenance " + name + " off")
+                                    : run_on(status.node(), "hapair maintenance off"),
+                 name});
+}
+
 void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const std::string& to_do,
                    Findings& findings) {
   const std::string& name = pool.name();
@@ -78,8 +93,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
       if (service.node == status.node() && pool.leased() &&
           status.partner_status().verdict() == heartbeat::Verdict::unreachable)
         return findings.alarm({"pool", "", name + " waits for the renewal of its lease", advice, name});
-      if (service.node == status.node())
-        return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
+      if (service.node == status.node()) return check_probe(status, pool, findings);
       if (pool.stopped())
         return findings.alarm({"pool", "",
                                fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),

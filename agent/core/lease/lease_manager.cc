@@ -17,6 +17,10 @@ constexpr Duration kCancelTimeout = std::chrono::seconds(5);
 // stop its pool, because an overloaded partner may not agree to the cancellation in time.
 constexpr Duration kSteadyTime = std::chrono::seconds(30);
 
+bool probes_or_is_held_back(const PoolMachine& machine) {
+  return machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry();
+}
+
 }  // namespace
 
 void LeaseManager::assume_unknown_past() {
@@ -212,6 +216,12 @@ bool LeaseManager::claimed(PoolIndex pool) const {
 
 std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
+  // Like a start, a probe may use half of the time for the stop. The lease may be renewed or cancelled meanwhile.
+  if (probes_or_is_held_back(machine)) {
+    const std::optional<Instant> reset_at = watchdog_deadline(pool);
+    if (!reset_at || !store_.leased(pool) || !store_.wanted(pool).held) return std::nullopt;
+    return *reset_at - view_.config.policy.lease_stop / 2;
+  }
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
                     machine.stop_awaits_start() || (machine.awaits_lease() && machine.anything_runs());
   if (!runs || !store_.leased(pool)) return std::nullopt;
@@ -227,10 +237,12 @@ std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex poo
   const bool taken = claimed(pool);
   // A shutdown does not wait for a lease.
   const bool leaves = machine.awaits_lease() && view_.lifecycle.shutting_down() && view_.inhibitions.hands_over(pool);
-  if (!taken && !leaves && (!end || now < *end)) return std::nullopt;
-  if (machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry()) return std::nullopt;
+  const bool ended = end && now >= *end;
+  if (!ended && ((!taken && !leaves) || probes_or_is_held_back(machine))) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
-  return msg::LeaseLost{problem(now, pool), taken, view_.ownership.partner_took(pool), view_.config.policy.lease_stop};
+  const Duration stop_time = view_.config.policy.lease_stop / (probes_or_is_held_back(machine) ? 2 : 1);
+  return msg::LeaseLost{problem(now, pool), taken, view_.ownership.partner_took(pool),
+                        machine.anything_runs() ? std::optional(stop_time) : std::nullopt};
 }
 
 void LeaseManager::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {

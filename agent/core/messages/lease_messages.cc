@@ -87,14 +87,17 @@ Message NoLease::render(const Names& names) const {
 }
 
 Message LeaseLost::render(const Names& names) const {
+  const std::string effect =
+      stop_time ? fmt::format("Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms",
+                              ms_of(*stop_time))
+                : "The pool is not running here";
   return {Severity::error, "lease-lost",
-          fmt::format("{}: {}. Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms. {}",
-                      names.pool,
+          fmt::format("{}: {}. {}. {}", names.pool,
                       claimed ? fmt::format("{}{}", names.partner,
                                             taken_over ? " has taken it over" : " has committed a claim for it")
                               : fmt::format("its lease expired ({}), and {} may be waiting to take it over",
                                             problem.render(names), names.partner),
-                      ms_of(stop_time),
+                      effect,
                       claimed ? "Run hapair why on that node"
                       : names.wording.corosync
                           ? fmt::format("Repair the cause (hapair status, corosync-quorumtool -s). The pool restarts "

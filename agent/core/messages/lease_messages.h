@@ -67,7 +67,7 @@ struct LeaseLost {
   LeaseProblem problem{};
   bool claimed = false;
   bool taken_over = false;
-  Duration stop_time{};
+  std::optional<Duration> stop_time{};  // empty: nothing of the pool runs here
   [[nodiscard]] Message render(const Names& names) const;
 };
 

@@ -44,7 +44,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::probing, E::none_running, G::always, S::unsettled,
      "not running here; the owner is unknown until the partner reports"},
 
-    {S::probing, E::lease_lost, G::always, S::stopping, "partly running here without a valid lease; stopping"},
+    {S::probing, E::lease_lost, G::always, S::stopping, "its lease has ended; making sure that it is stopped here"},
 
     {S::probing, E::partner_able, G::retry_awaited, S::stopping, "it failed here, and the partner can now try it"},
     {S::probing, E::partner_wants, G::retry_awaited, S::stopping, "the partner requested it"},

@@ -94,7 +94,7 @@ const Transition* PoolMachine::fire(Instant now, Trigger trigger, const PoolFact
 }
 
 bool PoolMachine::postpone_start(Instant now, std::uint64_t decision, const PoolFacts& facts) {
-  if (facts.in_maintenance && !start_wanted_) {
+  if (facts.in_maintenance && !start_wanted_ && !facts.lease_expired) {
     held_back_ = true;
     reason_ = out_.render(msg::PoolWaits{msg::Waiting::maintenance});
     out_.log(now, index_, decision, msg::HeldBack{});
@@ -208,6 +208,7 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
   held_back_ = awaits_lease_ = awaits_retry_ = starts_hurried_ = false;
   // The pool was served just before the aborted move, so restart it even during maintenance.
   start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
+  skips_probe_ = row.guard == Guard::lease_may_return;
   if (row.to == PoolState::failed) ++failed_stops_;
   if (row.to != PoolState::failed && row.to != PoolState::stopping && row.to != PoolState::releasing) failed_stops_ = 0;
   if (row.to != row.from) claim_.fence_failed = false;
@@ -304,7 +305,7 @@ void PoolMachine::hurry_starts() {
 }
 
 std::optional<PoolEvent> PoolMachine::run_entry_actions(Instant now) {
-  if (state_ == PoolState::probing) return probe(now);
+  if (state_ == PoolState::probing) return skips_probe_ ? PoolEvent::none_running : probe(now);
   if (state_ == PoolState::stopping) {
     storage_.cancel();
     const bool failed = stop_cause_ == StopCause::failure;

@@ -275,6 +275,7 @@ class PoolMachine {
   bool awaits_lease_ = false;
   bool start_wanted_ = false;
   bool starts_hurried_ = false;
+  bool skips_probe_ = false;  // the stop was just confirmed, and the watchdog leaves no time for slow monitors
   bool overrides_vetoes_ = false;
   bool awaits_retry_ = false;
   PoolFailures failures_;

@@ -123,6 +123,16 @@ TEST_F(PairHealth, SaysThatASurvivorDependsOnItsLease) {
   EXPECT_TRUE(says("tank waits for the renewal of its lease"));
 }
 
+TEST_F(PairHealth, SaysThatMaintenanceKeepsAPoolDown) {
+  const auto says = [this](const char* words) { return assess_health(status_, {}).DebugString().contains(words); };
+  pool().set_state("probing");
+  pool().set_may_be_held(true);
+  pool().add_resources()->set_state("stopped");
+  EXPECT_TRUE(says("tank is being probed"));
+  status_.add_inhibitions()->set_what("maintenance");
+  EXPECT_TRUE(says("tank is not fully running"));
+}
+
 TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
   status_.mutable_ccm()->add_rails()->set_handshake("idle");
   EXPECT_EQ(answer(), "warning links");

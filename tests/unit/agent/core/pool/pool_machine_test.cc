@@ -80,11 +80,11 @@ TEST_F(Machine, MaintenanceAndAnExpiredLeaseEachPostponeAStart) {
   write();
   facts_.in_maintenance = facts_.lease_expired = true;
   probe(ActionOutcome::not_running);
-  EXPECT_TRUE(pool_.held_back());
-  facts_.in_maintenance = false;
-  probe(ActionOutcome::not_running);
   EXPECT_TRUE(pool_.awaits_lease());
   facts_.lease_expired = false;
+  probe(ActionOutcome::not_running);
+  EXPECT_TRUE(pool_.held_back());
+  facts_.in_maintenance = false;
   probe(ActionOutcome::not_running);
   EXPECT_EQ(pool_.state(), PoolState::starting);
 }
