@@ -16,6 +16,8 @@ constexpr Duration kCancelTimeout = std::chrono::seconds(5);
 // Checks that have failed twice within this time must then work for as long before a new lease. Each lost lease can
 // stop its pool, because an overloaded partner may not agree to the cancellation in time.
 constexpr Duration kSteadyTime = std::chrono::seconds(30);
+// A hapaird that starts shortly before the watchdog's deadline gets this long to renew its leases.
+constexpr Duration kFirstRenewal = std::chrono::seconds(1);
 
 bool probes_or_is_held_back(const PoolMachine& machine) {
   return machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry();
@@ -220,7 +222,7 @@ std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   if (probes_or_is_held_back(machine)) {
     const std::optional<Instant> reset_at = watchdog_deadline(pool);
     if (!reset_at || !store_.leased(pool) || !store_.wanted(pool).held) return std::nullopt;
-    return *reset_at - view_.config.policy.lease_stop / 2;
+    return std::max(*reset_at - view_.config.policy.lease_stop / 2, view_.lifecycle.started_at() + kFirstRenewal);
   }
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
                     machine.stop_awaits_start() || (machine.awaits_lease() && machine.anything_runs());
@@ -240,7 +242,9 @@ std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex poo
   const bool ended = end && now >= *end;
   if (!ended && ((!taken && !leaves) || probes_or_is_held_back(machine))) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
-  const Duration stop_time = view_.config.policy.lease_stop / (probes_or_is_held_back(machine) ? 2 : 1);
+  const Duration stop_time = probes_or_is_held_back(machine)
+                                 ? std::max(Duration{}, watchdog_deadline(pool).value_or(now) - now)
+                                 : view_.config.policy.lease_stop;
   return msg::LeaseLost{problem(now, pool), taken, view_.ownership.partner_took(pool),
                         machine.anything_runs() ? std::optional(stop_time) : std::nullopt};
 }
