@@ -67,12 +67,14 @@ std::string holds_text(const RepeatedPtrField<control::v1::Hold>& holds, const S
   return out;
 }
 
-// A finding that only repeats a hold is left out.
+// A finding that only repeats a hold is left out. An outage that nobody asked for is shown, even if a hold prolongs it.
 std::string attention_text(const RepeatedPtrField<control::v1::HealthFinding>& findings,
                            const RepeatedPtrField<control::v1::Hold>& holds, const Style& style) {
   RepeatedPtrField<control::v1::HealthFinding> shown;
   for (const auto& finding : findings) {
-    if (std::ranges::count(holds, finding.next_step(), &control::v1::Hold::release) == 0) *shown.Add() = finding;
+    const bool outage = finding.check() == "pool" && !finding.planned();
+    if (outage || std::ranges::count(holds, finding.next_step(), &control::v1::Hold::release) == 0)
+      *shown.Add() = finding;
   }
   return findings_text(shown, style) + holds_text(holds, style);
 }
