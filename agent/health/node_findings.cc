@@ -27,6 +27,7 @@ struct FaultDetails {
   bool key_replaced = false;
   std::string refused_reload{};
   bool needs_restart = false;
+  bool reloading = false;
   std::vector<std::string> conflicts{};
   std::vector<std::string> caches{};
 };
@@ -54,7 +55,10 @@ void check_faults(const StatusReply& status, const std::string& node, unsigned f
          with_detail(node + " would not rejoin after a reboot, because its configuration or key file is invalid",
                      details.file),
          run_on(node, "hapair check", "correct the file")});
-  if (has(NodeFaults::kFileNotLoaded))
+  if (has(NodeFaults::kFileNotLoaded) && details.reloading)
+    findings.warn({"configuration", node, "a reload is in progress on " + node,
+                   "wait until no pool is starting, stopping or being taken over"});
+  if (has(NodeFaults::kFileNotLoaded) && !details.reloading)
     findings.warn(
         {"configuration", node,
          with_detail("the configuration file on " + node + " differs from the active one", details.refused_reload),
@@ -297,6 +301,7 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
                       .key_replaced = facts.file_problem.ends_with(kKeyReplaced),
                       .refused_reload = refused.empty() ? "" : "the last reload was rejected: " + refused,
                       .needs_restart = facts.file_needs_restart,
+                      .reloading = status.configuration().reloading(),
                       .conflicts = facts.conflicts,
                       .caches = facts.volatile_caches};
   for (const auto& device : status.fence_health()) {

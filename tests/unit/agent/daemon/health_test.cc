@@ -133,6 +133,16 @@ TEST_F(PairHealth, SaysThatMaintenanceKeepsAPoolDown) {
   EXPECT_TRUE(says("tank is not fully running"));
 }
 
+TEST_F(PairHealth, AdvisesNoReloadWhileOneIsInProgress) {
+  faults_.node = NodeFaults::kFileNotLoaded;
+  const auto advice = [this] {
+    return assess_health(status_, {.local = {.faults = faults_}, .partner = beta_}).findings(0).next_step();
+  };
+  EXPECT_EQ(advice(), "run on alpha: hapair reload");
+  status_.mutable_configuration()->set_reloading(true);
+  EXPECT_TRUE(advice().starts_with("wait until"));
+}
+
 TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
   status_.mutable_ccm()->add_rails()->set_handshake("idle");
   EXPECT_EQ(answer(), "warning links");
