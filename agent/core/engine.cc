@@ -29,6 +29,7 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   // Before the record is loaded, a status would deny this node's epochs, leases and holds.
   if (!state_.lifecycle.started()) return state_.out.take();
   if (state_.lifecycle.active()) settle(now);
+  remember_turns();
   PublishedView view = published_view(state_, now);
   view.reloading = changer_.unpublished();
   view.shows_life = state_.signs.offered();
@@ -171,6 +172,12 @@ void Engine::settle(Instant now) {
   log_isolation(now);
   record_.flush(now);
   state_.publisher.set_phase(boot_phase(state_));
+}
+
+void Engine::remember_turns() {
+  if (state_.partner.verdict() == heartbeat::Verdict::unknown) return state_.turn_memory.interrupt();
+  const std::optional<SplitTerms> terms = state_.rules.split_terms();
+  if (state_.turn_memory.follow(terms)) state_.out.send(SaveSplit{terms});
 }
 
 void Engine::follow_copies() {

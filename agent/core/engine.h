@@ -100,6 +100,7 @@ class Engine {
   void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_tick(Instant now);
   void settle(Instant now);
+  void remember_turns();
   void follow_copies();
   void log_isolation(Instant now);
 

@@ -164,6 +164,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   Started started;
   started.boot_id = boot_id_;
+  started.split = fencing_->saved_split(boot_id_);
   if (state) {
     started.durable = *state;
   } else {
@@ -260,6 +261,7 @@ void Agent::run(const Command& command) {
                  [this](const HurryAction& c) { pools_.resources().hurry(c.resource, c.within); },
                  [this](const CheckStorage& c) { reloader_.check_storage(c); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
+                 [this](const SaveSplit& c) { fencing_->save_split(boot_id_, c.terms); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },
                  [this](const CancelFence& c) { fencing_->cancel_round(c); },
                  [this](const QueryPower&) { fencing_->query_power(); },

@@ -9,6 +9,7 @@
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
 #include "agent/proof/fencing/device_status.h"
+#include "agent/proof/fencing/split_record.h"
 
 namespace hapair::agent {
 
@@ -29,6 +30,19 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
       fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events) {
   reconfigure();
   fencer_.resume_power_on(power_on_, [this](const FenceStep& step) { log_step(step); });
+}
+
+void FenceService::save_split(const BootId& boot, const std::optional<SplitTerms>& terms) const {
+  if (const auto saved = SplitRecord(config_->pair.run_dir, boot).save(terms); !saved)
+    log(Severity::warning, "turns-not-kept", "do not restart hapaird during this split: " + saved.error());
+}
+
+std::optional<SplitTerms> FenceService::saved_split(const BootId& boot) const {
+  const auto terms = SplitRecord(config_->pair.run_dir, boot).load();
+  if (terms) return *terms;
+  log(Severity::warning, "turns-not-kept", "the turns to fence are counted anew: " + terms.error());
+  save_split(boot, std::nullopt);
+  return std::nullopt;
 }
 
 void FenceService::restore_power() {

@@ -33,7 +33,7 @@ void swap_resources_of(AgentConfig& one, AgentConfig& other) {
   }
 }
 
-// A new hapaird counts the turns from its own start. FenceMonitor keeps the length of a turn.
+// A new hapaird may count the turns from its own start if the partner is deaf. FenceMonitor keeps the length of a turn.
 bool shifts_turns(const AgentConfig& active, const AgentConfig& next) {
   const EnginePolicy before = engine_config(active).policy;
   const EnginePolicy after = engine_config(next).policy;

@@ -158,6 +158,29 @@ class Nodes(fencing_test.Pair):
         self.wait_served("pool-a", "beta")
         self.assert_safe()
 
+    def test_a_restart_in_a_split_keeps_the_turns(self):
+        def wrong_password(_node, configuration):
+            configuration["fencing"]["devices"][0]["options"]["password"] = "wrong"
+
+        def saved(node):
+            return self.nodes[node].execute("od", "/run/hapair/split").stdout
+        self.start(change=wrong_password)
+        self.wait_health("failed")
+        since_ns = now_ns()
+        self.world.network.part()
+        self.wait_event("alpha", "fence-started", since_ns)
+        for node in NODES:
+            self.wait("the turns are saved", lambda: saved(node))
+            terms = saved(node)
+            for program in ("hapaird", "ccmd"):
+                since_ns = self.nodes[node].signal_program(program, signal.SIGKILL)
+                self.wait("the split is seen again", lambda: any(
+                    "unreachable" in event["text"] for event in self.events(node, "verdict", since_ns)))
+                self.assertEqual(saved(node), terms)
+        self.world.network.part(False)
+        self.wait("the turns are forgotten", lambda: not any(saved(node) for node in NODES))
+        self.assert_safe()
+
     def test_a_slow_bmc_is_measured_and_the_event_is_on_disk_first(self):
         self.start()
         self.wait_health("ok")

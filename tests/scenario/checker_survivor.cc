@@ -36,7 +36,7 @@ class Survivor final : public Checker {
   void after_event(World& world) override {
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
       (world.carrier(n) ? carrier_at_ : no_carrier_at_).at(n) = world.now();
-      // A node that has restarted or stalled counts the turns from another time.
+      // A node that has restarted or stalled may count the turns from another time.
       if (!world.sound(n) && !switched_off_.at(n)) clean_split_ = false;
     }
     // A quorum device that changes sides lets both nodes fence.

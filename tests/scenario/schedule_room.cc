@@ -60,6 +60,19 @@ void devices_return_in_split(World& world, NodeIndex node, int percent) {
   demand_one_survivor(world);
 }
 
+void daemon_restarts_in_split(World& world, NodeIndex node, int percent) {
+  for (const NodeIndex each : {node, 1 - node}) world.set_fence(each, {FenceBehaviour::failed});
+  split(world);
+  world.advance(milliseconds(2000 + 500 * percent));
+  const bool ccm = percent % 2 == 0;
+  ccm ? world.kill_ccm(node) : world.kill_agent(node);
+  world.advance(milliseconds(200));
+  ccm ? world.start_ccm(node) : world.start_agent(node);
+  for (const NodeIndex each : {node, 1 - node}) world.set_fence(each, {FenceBehaviour::confirmed});
+  demand_one_survivor(world);
+  if (!world.powered(0) && !world.powered(1)) world.violation("a restart has cost both nodes their power");
+}
+
 void split_without_clients(World& world, NodeIndex node, int percent) {
   world.set_carrier(node, false);
   world.advance(milliseconds(100 * percent));
@@ -147,6 +160,7 @@ struct NamedStory {
 constexpr NamedStory kStories[] = {{"split", plain_split},
                                    {"maintenance ends in a split", maintenance_ends_in_split},
                                    {"devices return in a split", devices_return_in_split},
+                                   {"a daemon restarts in a split", daemon_restarts_in_split},
                                    {"split without clients", split_without_clients},
                                    {"deaf", deaf},
                                    {"mains lost", mains_lost},

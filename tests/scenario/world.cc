@@ -209,6 +209,7 @@ void World::boot_kernel(NodeIndex index, ccm::BootPhase phase) {
   node.powered = true;
   ++node.power_life;
   ++node.boots;
+  node.saved_split.reset();
   node.boot_id = BootId{};
   if (options_.seed != 0 && node.boots > 1) {
     node.wall_error = std::chrono::seconds(std::uniform_int_distribution<int>(-10'000, 10'000)(random_));
@@ -428,6 +429,7 @@ void World::start_agent(NodeIndex index) {
   if (options_.mailbox_disks > 0) node.agent->mailbox = mailbox_of(index, config_life);
   agent::Started started;
   started.boot_id = node.boot_id;
+  started.split = node.saved_split;
   if (node.record_corrupt) {
     started.record_problem = "state: the checksum does not match";
   } else {

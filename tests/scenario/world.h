@@ -488,6 +488,7 @@ class World {
     std::optional<agent::DurableState> relied_on;  // what was last read from the disk, or reported as being on it
     std::optional<Instant> write_ends;             // of the last write that an agent began
     bool record_corrupt = false;
+    std::optional<agent::SplitTerms> saved_split;
     bool record_reset = false;
     bool disk_fails = false;
     bool disk_read_only = false;

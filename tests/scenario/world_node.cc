@@ -375,6 +375,8 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
     } else if (const auto* phase = std::get_if<agent::SetPhase>(&command)) {
       node.agent->phase = phase->phase;
       if (node.ccm && node.ccm->slot) set_phase(index, phase->phase);
+    } else if (const auto* split = std::get_if<agent::SaveSplit>(&command)) {
+      node.saved_split = split->terms;
     } else if (std::holds_alternative<agent::SwapResources>(command)) {
       swap_configuration(index);
     } else if (const auto* changed = std::get_if<agent::PoolsChanged>(&command)) {

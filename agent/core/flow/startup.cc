@@ -30,6 +30,7 @@ void probe_all(EngineState& state, PoolDriver& driver, Instant now, std::uint64_
 
 void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Started& event) {
   state.lifecycle.start(now);
+  state.turn_memory.restore(event.split);
   for (PoolIndex i = 0; i < state.pools.size(); ++i) driver.begin(now, i);
   const std::uint64_t decision = state.out.new_decision();
   const auto loaded = state.store.load(event.record_problem ? std::nullopt : event.durable, event.boot_id);

@@ -127,6 +127,7 @@ struct Started {
   std::optional<DurableState> durable;        // empty: there was no record
   std::optional<std::string> record_problem;  // the record is unreadable, so the node stays offline
   BootId boot_id;
+  std::optional<SplitTerms> split{};  // from the last SaveSplit of this boot
 };
 struct PartnerAssessed {
   heartbeat::Assessment assessment;
@@ -378,6 +379,9 @@ struct StartFence {
   bool spares_disks = false;     // its pools may be healthy, or no pool that waits has reserved disks
   PowerOn power_on = PowerOn::as_configured;
 };
+struct SaveSplit {
+  std::optional<SplitTerms> terms;  // empty: the split has ended
+};
 struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
 // Stops the running round before its next destructive step. FenceDone still follows.
 struct CancelFence {
@@ -442,7 +446,7 @@ struct AnswerHold {
 using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
                              AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
-                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold>;
+                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveSplit>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

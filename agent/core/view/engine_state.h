@@ -10,6 +10,7 @@
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/reset_limit.h"
+#include "agent/core/fencing/turn_memory.h"
 #include "agent/core/lease/lease_manager.h"
 #include "agent/core/pair/pair_state.h"
 #include "agent/core/placement/client_network.h"
@@ -45,6 +46,7 @@ class EngineState : public PairState {
   PartnerLeases partner_leases{config, store, poison, partner, pools, basis};
   FenceCoordinator fence;
   PowerPoll power;
+  TurnMemory turn_memory;
   FenceLimit limit{config, lifecycle, store};
   ResetLimit resets{config, store, partner, pools};
   FenceHistory history{config, out, inhibitions, partner};

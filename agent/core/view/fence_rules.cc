@@ -140,7 +140,7 @@ std::optional<Instant> FenceRules::query_alone_at(PoolIndex pool) const {
 
 std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
   if (!automatic(pool) || !split()) return std::nullopt;
-  const std::optional<Turns> regular = turns_in(tie_break(), view_.partner.silence().turns_since());
+  const std::optional<Turns> regular = turns_in(tie_break(), turns_since());
   const std::optional<Instant> extra = extra_turn_at();
   if (!regular || !extra) return regular;
   const Instant first = *extra + view_.config.policy.fence_delay;
@@ -190,7 +190,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
 Instant FenceRules::automatic_fence_at() const {
   if (const std::optional<Instant> extra = extra_turn_at()) return std::max(*extra, view_.partner.silence_over_at());
   const Verdict verdict = view_.partner.verdict();
-  Instant due = view_.partner.silence().turns_since() + view_.partner.silence_timeout();
+  Instant due = turns_since() + view_.partner.silence_timeout();
   if (!is_silent(verdict)) due = std::max(due, view_.partner.down_at().value_or(due));
   const bool mutual = split() || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
   if (mutual && !view_.partner.proven_down()) due += split_delay(tie_break());
@@ -207,11 +207,29 @@ TieBreak FenceRules::tie_break() const {
   assumed.fence_delay = {};
   assumed.measured_acting.reset();
   const std::optional<PartnerView>& theirs = view_.partner.view();
-  return {.own = fence_timing(policy),
-          .partner = theirs && theirs->fence_timing ? *theirs->fence_timing : fence_timing(assumed),
+  const SplitTerms terms = kept_terms().value_or(
+      SplitTerms{.began = {},
+                 .own = fence_timing(policy),
+                 .partner = theirs && theirs->fence_timing ? *theirs->fence_timing : fence_timing(assumed)});
+  return {.own = terms.own,
+          .partner = terms.partner,
           .name_sorts_first = view_.config.own_side() == ccm::PairSide::lower,
           .delay_configured = policy.fence_delay > Duration{},
-          .own_link_down = view_.partner.silence().own_link_was_down()};
+          .own_link_down = terms.own_link_down || view_.partner.silence().own_link_was_down()};
+}
+
+std::optional<SplitTerms> FenceRules::kept_terms() const { return split() ? view_.turn_memory.kept() : std::nullopt; }
+
+Instant FenceRules::turns_since() const {
+  const std::optional<SplitTerms> kept = kept_terms();
+  return kept ? kept->began : view_.partner.silence().turns_since();
+}
+
+std::optional<SplitTerms> FenceRules::split_terms() const {
+  if (!split() || view_.partner.known_down()) return std::nullopt;
+  const TieBreak tie = tie_break();
+  if (tie.partner.acting == Duration{}) return std::nullopt;
+  return SplitTerms{turns_since(), tie.own, tie.partner, tie.own_link_down};
 }
 
 bool FenceRules::turns_fixed() const {

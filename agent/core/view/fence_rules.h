@@ -40,6 +40,8 @@ class FenceRules {
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
+  // Empty unless the partner may be taking turns.
+  [[nodiscard]] std::optional<SplitTerms> split_terms() const;
   // This node may want to fence, and the partner may be taking turns by the timing that it last heard.
   [[nodiscard]] bool turns_fixed() const;
   // Signs of life on the disks decide whether the silent partner is fenced.
@@ -56,6 +58,8 @@ class FenceRules {
   [[nodiscard]] bool partner_may_be_serving() const;
   [[nodiscard]] bool automatic(PoolIndex pool) const;
   [[nodiscard]] bool split() const;
+  [[nodiscard]] std::optional<SplitTerms> kept_terms() const;
+  [[nodiscard]] Instant turns_since() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.
   [[nodiscard]] std::optional<Instant> extra_turn_at() const;
 
