@@ -50,7 +50,9 @@ std::string verdict_implication(const EngineState& view) {
       view.inhibitions.blocks_takeover() ? inhibition_text(view) + "; its pools can only be taken over manually"
       : view.inhibitions.in_standby()    ? "this node is in standby, so it takes nothing over"
       : !policy.automatic_takeover       ? "takeover must be started manually (takeover.automatic is false)"
-      : barred   ? "its pools have just failed on this node, so they are taken over after a pause"
+      : barred ? "its pools have just failed on this node, so they are taken over after a pause"
+      : !settled && any_in(view.pools, PoolState::probing)
+          ? "this node probes its pools before it decides on a takeover"
       : !settled ? "the partner serves no known pool, so there is nothing to take over"
                  : std::string();
   switch (view.partner.verdict()) {
