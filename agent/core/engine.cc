@@ -159,7 +159,7 @@ void Engine::settle(Instant now) {
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
   state_.write_holds.run(now);
-  state_.signs.run(now, state_.write_holds.any_awaits_proof());
+  state_.signs.run(now, state_.write_holds.any_awaits_proof(), state_.turn_memory.kept().has_value());
   fencing_.settle(now);
   state_.write_holds.run(now);  // an operator's confirmation has become a proof
   state_.outdater.run(now);

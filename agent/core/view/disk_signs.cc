@@ -90,7 +90,7 @@ void DiskSigns::check_own_sign(Instant now) {
   if (!std::exchange(watch_->overdue_at, now)) out_.log(now, partner_.decision(), msg::SignsDisturbed{.slow = true});
 }
 
-void DiskSigns::follow_silence(Instant now) {
+void DiskSigns::follow_silence(Instant now, bool resumed) {
   const bool agreed = offered() && partner_.view() && partner_.view()->shows_life;
   if (std::exchange(agreed_, agreed) && !agreed) disagreed_at_ = now;
   const bool silent = (is_silent(partner_.verdict()) || partner_.deaf()) && !partner_.proven_down();
@@ -101,7 +101,7 @@ void DiskSigns::follow_silence(Instant now) {
               .last_life_at = began_at,
               .signed_at = began_at,
               .may_skip_turn = agreed || disagreed_at_ >= began_at - kSkipAfterOffer,
-              .must_yield = reserves() || agreed || disagreed_at_ >= began_at - kYieldAfterOffer};
+              .must_yield = reserves() || agreed || resumed || disagreed_at_ >= began_at - kYieldAfterOffer};
     giving_.due = reading_.due = now;
   }
   if (watch_->late_beat_at && now >= *watch_->late_beat_at + config_.policy.silence) {
@@ -128,11 +128,11 @@ bool DiskSigns::wants_to_read() const {
   return watch_ && reserves() && (writes_wait_ || any_in(pools_, PoolState::claiming, PoolState::fencing));
 }
 
-void DiskSigns::run(Instant now, bool writes_wait) {
+void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
   writes_wait_ = writes_wait;
   if (!watch_) tested_ &= reserved_pools_in_service();
   testing_ &= reserved_pools_in_service();
-  follow_silence(now);
+  follow_silence(now, resumed);
   if (wants_to_give() && giving_.begin(now)) {
     testing_ = reserved_pools_in_service();
     out_.send(GiveSign{});

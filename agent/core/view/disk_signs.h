@@ -34,7 +34,8 @@ class DiskSigns {
   void on_given(Instant now, const SignGiven& answer);
   void on_read(Instant now, const SignsRead& answer);
   // Called in every step, before a fence may start. `writes_wait`: held writes want the partner fenced.
-  void run(Instant now, bool writes_wait);
+  // `resumed`: a daemon has restarted during this silence, so an offer from before may still bind this node.
+  void run(Instant now, bool writes_wait, bool resumed);
   void add_wakeups(Wakeup& wakeup) const;
 
   // True if this node's signs of life work. Published to the partner.
@@ -89,7 +90,7 @@ class DiskSigns {
   [[nodiscard]] std::uint32_t reserved_pools_in_service() const;
   [[nodiscard]] bool signs_slow() const;
   void check_own_sign(Instant now);
-  void follow_silence(Instant now);
+  void follow_silence(Instant now, bool resumed);
 
   const EngineConfig& config_;
   Outbox& out_;
