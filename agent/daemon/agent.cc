@@ -164,7 +164,6 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   Started started;
   started.boot_id = boot_id_;
-  started.split = fencing_->saved_split(boot_id_);
   if (state) {
     started.durable = *state;
   } else {
@@ -180,8 +179,9 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   }
   pools_.storage().start(held_pools(started));
   health_->announce_start();
-  // From the first heartbeat until the next line, the partner takes the previous hapaird's status for current.
+  // From the first heartbeat until this step, the partner takes the previous hapaird's status for current.
   link_.start();
+  started.split = fencing_->resume_split(boot_id_);
   step(started);
   replication_.start();
   pools_.start();

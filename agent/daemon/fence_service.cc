@@ -37,12 +37,14 @@ void FenceService::save_split(const BootId& boot, const std::optional<SplitTerms
     log(Severity::warning, "turns-not-kept", "do not restart hapaird during this split: " + saved.error());
 }
 
-std::optional<SplitTerms> FenceService::saved_split(const BootId& boot) const {
-  const auto terms = SplitRecord(config_->pair.run_dir, boot).load();
-  if (terms) return *terms;
-  log(Severity::warning, "turns-not-kept", "the turns to fence are counted anew: " + terms.error());
-  save_split(boot, std::nullopt);
-  return std::nullopt;
+std::optional<SplitTerms> FenceService::resume_split(const BootId& boot) const {
+  const auto loaded = SplitRecord(config_->pair.run_dir, boot).load();
+  if (!loaded) log(Severity::warning, "turns-not-kept", "the turns to fence are counted anew: " + loaded.error());
+  std::optional<SplitTerms> terms = loaded.value_or(std::nullopt);
+  // The links may have returned while no hapaird ran. The partner then counts from their next failure.
+  if (terms) terms->began = std::max(terms->began, link_->last_heard_by_ccm());
+  save_split(boot, terms);
+  return terms;
 }
 
 void FenceService::restore_power() {

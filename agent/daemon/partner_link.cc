@@ -375,4 +375,13 @@ std::optional<ccm::CcmSelfLayout> PartnerLink::own_ccm() const {
   return client_->self();
 }
 
+Instant PartnerLink::last_heard_by_ccm() const {
+  std::int64_t heard_ns = 0;
+  if (const auto self = own_ccm()) {
+    for (const auto& rail : self->rails) heard_ns = std::max(heard_ns, rail.written_here_at_ns);
+    for (const auto& network : self->networks) heard_ns = std::max(heard_ns, network.heard_at_ns);
+  }
+  return instant_of_ns(heard_ns);
+}
+
 }  // namespace hapair::agent

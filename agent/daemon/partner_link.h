@@ -80,6 +80,8 @@ class PartnerLink final : public Poisoner {
 
   [[nodiscard]] const heartbeat::PartnerWatch& watch() const { return watch_; }
   [[nodiscard]] std::optional<ccm::CcmSelfLayout> own_ccm() const;
+  // When the running ccmd last received a heartbeat on any link, also before this hapaird started.
+  [[nodiscard]] Instant last_heard_by_ccm() const;
   [[nodiscard]] const BeatTimes& beat_times() const { return beat_times_; }
   // The longest delay of ccmd's reads or hapaird's heartbeats since the last call.
   Duration take_latest() { return std::exchange(latest_, Duration{}); }

@@ -164,6 +164,10 @@ class Nodes(fencing_test.Pair):
 
         def saved(node):
             return self.nodes[node].execute("od", "/run/hapair/split").stdout
+
+        def wait_verdict(node, verdict):
+            self.wait(f"{node} finds its partner {verdict}",
+                      lambda: any(verdict in event["text"] for event in self.events(node, "verdict", since_ns)))
         self.start(change=wrong_password)
         self.wait_health("failed")
         since_ns = now_ns()
@@ -174,9 +178,17 @@ class Nodes(fencing_test.Pair):
             terms = saved(node)
             for program in ("hapaird", "ccmd"):
                 since_ns = self.nodes[node].signal_program(program, signal.SIGKILL)
-                self.wait("the split is seen again", lambda: any(
-                    "unreachable" in event["text"] for event in self.events(node, "verdict", since_ns)))
+                wait_verdict(node, "unreachable")
                 self.assertEqual(saved(node), terms)
+
+        # The split ends and a second one begins, unseen by beta's hapaird.
+        since_ns = self.nodes["beta"].signal_program("hapaird", signal.SIGSTOP)
+        self.world.network.part(False)
+        wait_verdict("alpha", "agent-hung")
+        self.world.network.part()
+        since_ns = self.nodes["beta"].signal_program("hapaird", signal.SIGKILL)
+        wait_verdict("beta", "unreachable")
+        self.assertNotEqual(saved("beta"), terms)
         self.world.network.part(False)
         self.wait("the turns are forgotten", lambda: not any(saved(node) for node in NODES))
         self.assert_safe()
