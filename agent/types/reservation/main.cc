@@ -26,6 +26,8 @@ namespace {
 
 constexpr Duration kSearchTimeout = std::chrono::seconds(30);
 constexpr Duration kMonitorSearchTimeout = std::chrono::seconds(5);
+constexpr Duration kDiskWait = std::chrono::seconds(30);
+constexpr unsigned kSearchAgainS = 2;
 constexpr useconds_t kAskAgainUs = 500'000;
 
 struct Arguments {
@@ -117,7 +119,9 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
              return std::make_unique<ScsiDisk>(name, std::chrono::milliseconds(given.command_timeout_ms),
                                                given.run_dir);
            },
-       .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); }},
+       .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); },
+       .pause = [until = SystemClock().now() +
+                         kDiskWait] { return SystemClock().now() < until && ::sleep(kSearchAgainS) == 0; }},
       subject_of(given), given.run_dir, *keys,
       {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths, given.keep});
   // Arrays pause for a failover of their controllers. hapaird's timeouts decide when silence becomes a failure.

@@ -57,9 +57,20 @@ PoolReservations::Names PoolReservations::own_disks(const std::string& title) co
   return subject_.followed.empty() ? subject_.listed : held_.devices_of(title);
 }
 
+// After a boot, disks and their multipath maps appear one by one, so wait until a complete search repeats.
+PoolDisks PoolReservations::await_disks(PoolDisks found) const {
+  while (hardware_.pause()) {
+    const PoolDisks before = std::exchange(found, hardware_.find(subject_.followed.begin()->second));
+    if (!found.disks.empty() && found.gap.empty() && found.disks == before.disks) break;
+  }
+  return found;
+}
+
 ReserveAnswer PoolReservations::start(const std::string& title) {
-  const PoolDisks found =
+  PoolDisks found =
       subject_.followed.empty() ? PoolDisks{subject_.listed} : hardware_.find(subject_.followed.begin()->second);
+  const bool late = found.disks.empty() && !subject_.followed.empty();
+  if (late) found = await_disks(std::move(found));
   if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
   const bool was_held = !held_.devices_of(title).empty();
   const Names kept = kept_.devices_of(title);
@@ -67,7 +78,9 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
   kept_.remove(title);
   Disks disks = open(found.disks);
-  const ReserveAnswer answer = start_reservation(disks, keys_, rules_for(found.disks));
+  ReserveRules rules = rules_for(found.disks);
+  rules.preempt &= !late;  // the partner may have taken the pool over during the wait
+  const ReserveAnswer answer = start_reservation(disks, keys_, rules);
   // Restore the records, or the partner's key on disks that this node never held would look like a preemption.
   if (answer.untouched && rules_.preempt && !was_held && (kept.empty() || kept_.write(title, kept)))
     held_.remove(title);

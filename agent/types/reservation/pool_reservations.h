@@ -20,6 +20,7 @@ class PoolReservations {
   struct Hardware {
     std::function<std::unique_ptr<ReservableDisk>(const std::string& name)> open;
     std::function<PoolDisks(const Names& storage)> find;
+    std::function<bool()> pause;  // between two searches of a start; false once it has waited long enough
   };
   // An action on one resource has either `listed` or one entry in `followed`.
   struct Subject {
@@ -51,6 +52,7 @@ class PoolReservations {
   [[nodiscard]] Disks open(const Names& names) const;
   [[nodiscard]] ReserveRules rules_for(const Names& names) const;
   [[nodiscard]] Names own_disks(const std::string& title) const;
+  [[nodiscard]] PoolDisks await_disks(PoolDisks found) const;
   std::string follow_changes(const std::string& title, Names held);
   // Splits the disks into this node's and the partner's. Reuses a complete search that is younger than `max_age`.
   std::expected<Sides, std::string> sides(Duration max_age);

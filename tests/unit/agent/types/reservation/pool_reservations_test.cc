@@ -20,6 +20,7 @@ class FollowedPool : public testing::Test {
     Keyring keys = test::keys_of(name);
     PoolDisks found{{"one", "two"}};
     std::set<std::string> silent{};
+    std::vector<PoolDisks> later{};  // what the search finds after each pause
   };
 
   void TearDown() override { std::filesystem::remove_all(folder_); }
@@ -31,7 +32,13 @@ class FollowedPool : public testing::Test {
       if (node.silent.contains(name)) disk->silent = {0};
       return disk;
     };
-    return {{open, [&node](const auto&) { return node.found; }},
+    const auto pause = [&node] {
+      if (node.later.empty()) return false;
+      node.found = node.later.front();
+      node.later.erase(node.later.begin());
+      return true;
+    };
+    return {{open, [&node](const auto&) { return node.found; }, pause},
             listed_ ? PoolReservations::Subject{.listed = node.found.disks}
                     : PoolReservations::Subject{.followed = {{kTitle, {"zfs:tank"}}}},
             folder_ / node.name,
@@ -61,6 +68,22 @@ TEST_F(FollowedPool, AReplacedDiskIsReleasedAndItsSuccessorReserved) {
   EXPECT_TRUE(disks_["one"].registered.empty());
   on(alpha_).stop(kTitle);
   for (const auto& [name, disk] : disks_) EXPECT_TRUE(disk.registered.empty()) << name;
+}
+
+TEST_F(FollowedPool, AStartWaitsUntilAllDisksHaveAppeared) {
+  const PoolDisks all = std::exchange(alpha_.found, {});
+  EXPECT_EQ(on(alpha_).start(kTitle).code, kReserveFailed);
+  alpha_.later = {{}, {{"one"}}, all, all, {}};
+  ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveDone);
+  EXPECT_FALSE(disks_["two"].may_write("beta"));
+}
+
+TEST_F(FollowedPool, AStartThatHasWaitedLeavesThePartnersDisksAlone) {
+  alpha_.later = {std::exchange(alpha_.found, {})};
+  on(beta_).start(kTitle);
+  EXPECT_EQ(on(alpha_).start(kTitle).code, kReserveFailed);
+  EXPECT_EQ(monitor_later(beta_).code, kReserveDone);
+  EXPECT_NE(on(alpha_).pulse().code, kReservePreempted);
 }
 
 TEST_F(FollowedPool, AFailedSearchReleasesNothing) {
