@@ -39,7 +39,7 @@ void FenceService::save_split(const BootId& boot, const std::optional<SplitTerms
 
 std::optional<SplitTerms> FenceService::resume_split(const BootId& boot) const {
   const auto loaded = SplitRecord(config_->pair.run_dir, boot).load();
-  if (!loaded) log(Severity::warning, "turns-not-kept", "the turns to fence are counted anew: " + loaded.error());
+  if (!loaded) log(Severity::warning, "turns-not-kept", "the turns to fence count from now: " + loaded.error());
   std::optional<SplitTerms> terms = loaded.value_or(std::nullopt);
   // The links may have returned while no hapaird ran. The partner then counts from their next failure.
   if (terms) terms->began = std::max(terms->began, link_->last_heard_by_ccm());

@@ -1,5 +1,5 @@
-// Keeps this node's turns in place when hapaird or ccmd restarts during a split. The silence then seems to begin anew,
-// but the partner still counts from its real start.
+// Keeps this node's turns in place when hapaird or ccmd restarts during a split. This node then sees a new silence,
+// but the partner still counts from the first one.
 #pragma once
 
 #include <optional>
