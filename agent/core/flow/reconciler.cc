@@ -22,17 +22,20 @@ void Reconciler::reconcile(Instant now) {
   stops_.escalate(now);
 }
 
-// A failure does not count against this node if the partner has taken its disks, or while its copy or client network
-// was unusable. Their own state keeps the pool away for as long as necessary. Another cause shows at the next start.
+// A failure does not count against this node if the partner has taken its disks, while its copy or client network was
+// unusable, or if the start lacked a disk or program. Their own state keeps the pool away for as long as necessary.
+// Another cause shows at the next start.
 void Reconciler::clear_blameless_failure(PoolIndex pool) {
   const PoolMachine& machine = view_.pools[pool];
   const bool cut_off = view_.network.cut_off(pool);
+  const bool unready = view_.publisher.unready(pool);
   if (machine.in(PoolState::acquiring, PoolState::serving)) impaired_.reset(pool);
   if (machine.in(PoolState::starting, PoolState::stopping) && (cut_off || !view_.copies.eligible(pool)))
     impaired_.set(pool);
-  // A node without clients still accepts a pool that nobody serves, so it keeps its retry pause until they are back.
-  const bool excused =
-      impaired_[pool] && !cut_off && machine.in(PoolState::elsewhere, PoolState::released) && !machine.disk_refused();
+  if (machine.in(PoolState::starting) && unready) impaired_.set(pool);
+  // Such a node still accepts a pool that nobody serves, so it keeps its retry pause until the repair.
+  const bool excused = impaired_[pool] && !cut_off && !unready &&
+                       machine.in(PoolState::elsewhere, PoolState::released) && !machine.disk_refused();
   const bool by_disks = view_.config.pools[pool].reserves_disks && view_.ownership.partner_claimed(pool);
   if (machine.failed_here() && (excused || by_disks)) driver_.clear_failure(pool);
   if (excused) impaired_.reset(pool);

@@ -49,7 +49,7 @@ class Reconciler {
   ClaimDriver claims_{view_, out_, driver_};
   PartnerFollower& follower_;
   StopRecovery& stops_;
-  std::bitset<ccm::kMaxPools> impaired_;  // the copy or the client network was unusable in the last start or stop
+  std::bitset<ccm::kMaxPools> impaired_;  // the last start or stop lacked something that is watched separately
 };
 
 }  // namespace hapair::agent
