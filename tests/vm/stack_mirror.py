@@ -1,6 +1,7 @@
 """hapair's LVM agent on a mirror that loses a disk. A change of the host name stands for a move to the other node."""
 
 from install import expect
+from late_disks import start_before_disks
 from stack_lab import LONG_S
 
 
@@ -8,10 +9,13 @@ def check_mirror(server):
     def must(command):
         return server.must(f"{command} && udevadm settle", LONG_S)
 
+    def call(node, action, more=""):
+        return (f"unshare --uts sh -c 'hostname {node}; exec env OCF_RESKEY_vgname=mirror {more} "
+                "OCF_RESKEY_vg_access_mode=system_id OCF_RESKEY_CRM_meta_interval=10000 "
+                f"/usr/lib/ocf/resource.d/hapair/LVM-activate {action}'")
+
     def act(node, action, more=""):
-        return server.run(f"unshare --uts sh -c 'hostname {node}; OCF_RESKEY_vgname=mirror {more} "
-                          "OCF_RESKEY_vg_access_mode=system_id OCF_RESKEY_CRM_meta_interval=10000 "
-                          f"/usr/lib/ocf/resource.d/hapair/LVM-activate {action}'", LONG_S)
+        return server.run(call(node, action, more), LONG_S)
 
     def connect(*legs):
         tables = [f"linear /dev/loop{leg} 0" if leg in legs else "error" for leg in (5, 6)]
@@ -34,7 +38,10 @@ def check_mirror(server):
     connect(6)
     status, said = act("one", "start")
     expect(status == 1 and "may have newer data" in said, f"half a mirror does not start without evidence: {said}")
-    connect(5, 6)
+    connect()
+    status, said = act("one", "start", "OCF_RESKEY_CRM_meta_timeout=6000")
+    expect(status == 1 and "is not visible" in said, f"a start without disks gives up: {said}")
+    start_before_disks(server, call("one", "start"), 49152)
     expect([act("one", action)[0] for action in ("start", "monitor")] == [0, 0], "the whole mirror starts")
     connect(5)
     must("echo newest | dd of=/dev/mirror/data bs=4096 conv=sync,fsync oflag=direct")

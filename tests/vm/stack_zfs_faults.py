@@ -3,9 +3,11 @@
 import json
 
 from install import expect
+from late_disks import start_before_disks
 from stack_lab import LONG_S, wait
 
 FAILED, NOT_RUNNING, DEGRADED = 1, 7, 190
+AGENT = "OCF_RESKEY_pool=extra OCF_RESKEY_importargs='-d /dev/mapper' /usr/lib/ocf/resource.d/hapair/ZFS"
 
 
 class ScratchMirror:
@@ -20,8 +22,7 @@ class ScratchMirror:
         return self.server.must(command, LONG_S)
 
     def act(self, action):
-        return self.server.run("OCF_RESKEY_pool=extra OCF_RESKEY_importargs='-d /dev/mapper' "
-                               f"/usr/lib/ocf/resource.d/hapair/ZFS {action}", LONG_S)
+        return self.server.run(f"{AGENT} {action}", LONG_S)
 
     def codes(self, *actions):
         return [self.act(action)[0] for action in actions]
@@ -68,6 +69,14 @@ class ScratchMirror:
         expect({line.split()[0] for line in said.splitlines()} == {"reading"}, f"its disks are found: {said}")
         expect(self.codes("monitor", "start") == [NOT_RUNNING, 0], "the pool was exported")
 
+    def check_late_disks(self):
+        self.must(f"{AGENT} stop")
+        self.connect()
+        status, said = self.server.run(f"OCF_RESKEY_CRM_meta_timeout=6000 {AGENT} start", LONG_S)
+        expect(status == FAILED and "no such pool" in said, f"a start without disks gives up: {said}")
+        start_before_disks(self.server, f"{AGENT} start", 163840)
+        expect(self.codes("monitor") == [0], "the pool has both of its disks")
+
     def check_lost_disks(self):
         self.connect(5)
         self.wait_state("DEGRADED")
@@ -87,4 +96,5 @@ def check_zfs_faults(server):
     mirror.check_backup()
     mirror.check_leftover_statistics()
     mirror.check_export_during_check()
+    mirror.check_late_disks()
     mirror.check_lost_disks()
