@@ -75,7 +75,9 @@ class Machine:
         counter_rate = "" if "-icount" in self.clock() else counter_rate_option()
         command = [
             "qemu-system-x86_64", "-name", f"hapair-lab-{self.node}", "-pidfile", self.path("pid"),
-            "-machine", "q35", "-cpu", self.processor, *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
+            # QEMU 7.2's cmpxchg16b can copy an earlier operand into the flags, which crashes Linux's allocator.
+            "-cpu", f"{self.processor},cx16=off",
+            "-machine", "q35", *self.clock(), "-m", str(self.memory_mb), "-smp", "1", "-nodefaults",
             "-no-user-config", "-display", "none", "-kernel", kernel_image, "-initrd", initramfs,
             "-append", "console=ttyS0 quiet panic=0 nokaslr mitigations=off tsc=reliable no_timer_check random.trust_cpu=on "
                        f"{counter_rate} {self.naming} {self.boot_words(fabric)}",
