@@ -43,8 +43,15 @@ bool names_outlet(const FenceDeviceConfig& device) {
   return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
 }
 
+// One reserved pool is enough for its owner. This assumes that the pools are at home.
 bool shows_life_on_disks(const AgentConfig& config) {
-  return config.takeover.silence >= DiskSigns::kShortestSilence && std::ranges::all_of(config.pools, is_reserved);
+  const auto reserves = [&config](const NodeName& node) {
+    return std::ranges::any_of(config.pools,
+                               [&node](const PoolConfig& pool) { return pool.home == node && is_reserved(pool); });
+  };
+  return config.takeover.silence >= DiskSigns::kShortestSilence &&
+         (std::ranges::all_of(config.pools, is_reserved) ||
+          (reserves(config.pair.node) && reserves(config.pair.partner)));
 }
 
 // Planned moves, by an operator or at a shutdown, can be negotiated over a mailbox disk.
@@ -484,7 +491,9 @@ bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device)
 void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string partner = config.pair.partner.text();
   const bool witness = config.arbiter == ArbiterKind::mailbox && lease_wait(config);
+  const bool lives_on_disks = has_disk(config) || rule_in_split(config) == FenceRule::partner_lives;
   for (Forecast& row : all) {
+    if (row.kind == FailureKind::all_links_lost && lives_on_disks && !witness) row.by_itself = false;
     if (!witness && (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost))
       row.outcome += ". If replication fails too while the partner shows life, writes to pools on DRBD wait";
     if (row.kind == FailureKind::all_links_lost && wants_fence(rule_in_split(config)))

@@ -36,7 +36,9 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return deciding_disks(config.pair).size() > 1 ? "add a power switch"
                                                     : "add a power switch, or use three mailbox disks";
     case FailureKind::all_links_lost:
-      return config.arbiter == ArbiterKind::pacemaker ? "set pacemaker.request_fence to false" : "";
+      if (config.arbiter == ArbiterKind::pacemaker) return "set pacemaker.request_fence to false";
+      if (manual || !has_drbd_pool(config.pools)) return {};
+      return "add a mailbox disk with watchdogs, so that writes to DRBD go on";
     case FailureKind::returns_alone:
       if (only_drbd) return {};
       return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "agent/config/limits.h"
+#include "agent/config/uncovered.h"
 #include "tests/unit/golden_text.h"
 
 namespace hapair::agent {
@@ -93,6 +94,22 @@ TEST_F(AForecast, names_together_the_devices_that_must_confirm_together) {
   config_.fencing.devices.back().level = 1;
   add_device("pdu");
   expect_text("two-devices-in-one-level");
+}
+
+TEST_F(AForecast, a_split_holds_drbd_writes_if_both_nodes_show_life_on_reserved_disks) {
+  const auto listed = [this] {
+    return std::ranges::count(uncovered_failures(config_), all_links_lost, &Uncovered::kind) > 0;
+  };
+  config_.pools.resize(3, config_.pools.front());
+  config_.pools[0].resources[0].type = "ocf:hapair:drbd";
+  config_.pools[1].resources[0].kind = config_.pools[2].resources[0].kind = ResourceKind::reservation;
+  EXPECT_FALSE(listed()) << "alpha has no reserved pool, so it is fenced";
+  config_.pools[2].home = config_.pair.node;
+  EXPECT_TRUE(listed());
+  add_channel("mailbox", "/dev/sdw", milliseconds(100));
+  EXPECT_TRUE(listed()) << "the disk carries only heartbeats";
+  use_leases(ArbiterKind::mailbox, seconds(10));
+  EXPECT_FALSE(listed());
 }
 
 TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {
