@@ -11,6 +11,13 @@ from machine import MachineError
 from stack_lab import LONG_S, wait
 
 CHAP_SECRET = "a-secret-of-some-length"
+REQ_RAHEAD = 0x80000
+
+
+def without_read_ahead(log):
+    """An NVMe host that reconnects drops its read-ahead, and logs two lines for each request. No program is told."""
+    dropped = r".*I/O Error \(sct 0x3 .*\n.*transport error, dev nvme.*:\(READ\) flags (0x[0-9a-f]+).*\n?"
+    return re.sub(dropped, lambda found: "" if int(found[1], 16) & REQ_RAHEAD else found[0], log)
 
 
 @dataclass(frozen=True)
@@ -228,7 +235,8 @@ class StackPair:
         for name, (_, count, lost) in self.last_lines().items():
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
         # The client shares its root image with the servers, so it has an idle NFS server too.
-        lines = self.lab.client.run("dmesg | grep -v NFSD: | grep -Ei 'I/O error|lost .* locks|reclaim|stale'")[1]
+        lines = without_read_ahead(self.lab.client.run(
+            "dmesg | grep -v NFSD: | grep -Ei 'I/O error|error, dev nvme|lost .* locks|reclaim|stale'")[1])
         # Multipath repeats what has failed on one path.
         paths = self.lab.client.run("ls /sys/block/dm-*/slaves 2>/dev/null | grep ^sd")[1].split() + self.removed_disks
         complaints = "\n".join(line for line in lines.splitlines() if not any(f"dev {path}," in line for path in paths))
