@@ -23,7 +23,7 @@ void Reconciler::reconcile(Instant now) {
 }
 
 // A failure does not count against this node if the partner has taken its disks, while its copy or client network was
-// unusable, or if the start lacked a disk or program. Their own state keeps the pool away for as long as necessary.
+// unusable, or if it lacked a disk or program. Their own state keeps the pool away for as long as necessary.
 // Another cause shows at the next start.
 void Reconciler::clear_blameless_failure(PoolIndex pool) {
   const PoolMachine& machine = view_.pools[pool];
@@ -32,7 +32,8 @@ void Reconciler::clear_blameless_failure(PoolIndex pool) {
   if (machine.in(PoolState::acquiring, PoolState::serving)) impaired_.reset(pool);
   if (machine.in(PoolState::starting, PoolState::stopping) && (cut_off || !view_.copies.eligible(pool)))
     impaired_.set(pool);
-  if (machine.in(PoolState::starting) && unready) impaired_.set(pool);
+  // The readiness check may notice the cause only after the failure.
+  if (unready && (machine.in(PoolState::starting) || machine.failed_here())) impaired_.set(pool);
   // Such a node still accepts a pool that nobody serves, so it keeps its retry pause until the repair.
   const bool excused = impaired_[pool] && !cut_off && !unready &&
                        machine.in(PoolState::elsewhere, PoolState::released) && !machine.disk_refused();
