@@ -38,7 +38,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::all_links_lost:
       if (config.arbiter == ArbiterKind::pacemaker) return "set pacemaker.request_fence to false";
       if (manual || !has_drbd_pool(config.pools)) return {};
-      return "add a mailbox disk with watchdogs, so that writes to DRBD go on";
+      return R"(use a mailbox disk with watchdogs and "arbiter": "mailbox", so that writes to DRBD go on)";
     case FailureKind::returns_alone:
       if (only_drbd) return {};
       return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
