@@ -5,7 +5,7 @@ from stack_lab import LONG_S
 
 
 def start_before_disks(server, start, sectors):
-    """The maps leg5 and leg6 must fail. They are connected one by one, once the command `start` waits."""
+    """Connects the maps leg5 and leg6 one by one, once the command `start` waits."""
     status, said = server.run(
         f"OCF_RESKEY_CRM_meta_timeout=600000 {start} & agent=$!; "
         "while kill -0 $agent && ! pgrep -P $agent -x sleep >/dev/null; do sleep 0.2; done; "

@@ -4,6 +4,8 @@ from install import expect
 from late_disks import start_before_disks
 from stack_lab import LONG_S
 
+SHORT_WAIT = "OCF_RESKEY_CRM_meta_timeout=6000"
+
 
 def check_mirror(server):
     def must(command):
@@ -36,12 +38,15 @@ def check_mirror(server):
     must("lvremove --yes mirror && lvcreate --yes --type raid1 --nosync -L 8M -n data mirror && "
          "vgchange --activate n mirror")
     connect(6)
-    status, said = act("one", "start")
+    status, said = act("one", "start", SHORT_WAIT)
     expect(status == 1 and "may have newer data" in said, f"half a mirror does not start without evidence: {said}")
     connect()
-    status, said = act("one", "start", "OCF_RESKEY_CRM_meta_timeout=6000")
+    status, said = act("one", "start", SHORT_WAIT)
     expect(status == 1 and "is not visible" in said, f"a start without disks gives up: {said}")
-    start_before_disks(server, call("one", "start"), 49152)
+    for legs in ((), (5,)):
+        expect(act("one", "stop")[0] == 0, "the mirror is stopped")
+        connect(*legs)
+        start_before_disks(server, call("one", "start"), 49152)
     expect([act("one", action)[0] for action in ("start", "monitor")] == [0, 0], "the whole mirror starts")
     connect(5)
     must("echo newest | dd of=/dev/mirror/data bs=4096 conv=sync,fsync oflag=direct")
@@ -49,7 +54,7 @@ def check_mirror(server):
     expect(status == 190 and "has failed" in said, f"the monitor reports the lost disk: {said}")
     expect(act("one", "stop")[0] == 0, "the degraded mirror stops")
     connect(6)
-    expect(act("two", "start")[0] == 1, "the old half of the mirror does not start")
+    expect(act("two", "start", SHORT_WAIT)[0] == 1, "the old half of the mirror does not start")
     connect(5)
     status, said = act("two", "start")
     expect(status == 0 and "newest" in must("head -c 6 /dev/mirror/data"), f"the current half starts elsewhere {said}")
