@@ -15,7 +15,7 @@ REQ_RAHEAD = 0x80000
 
 
 def without_read_ahead(log):
-    """An NVMe host that reconnects drops its read-ahead, and logs two lines for each request. No program is told."""
+    """A reconnecting NVMe host drops its read-ahead, and logs two lines for each request. Programs get no error."""
     dropped = r".*I/O Error \(sct 0x3 .*\n.*transport error, dev nvme.*:\(READ\) flags (0x[0-9a-f]+).*\n?"
     return re.sub(dropped, lambda found: "" if int(found[1], 16) & REQ_RAHEAD else found[0], log)
 
