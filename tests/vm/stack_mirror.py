@@ -40,6 +40,11 @@ def check_mirror(server):
     connect(6)
     status, said = act("one", "start", SHORT_WAIT)
     expect(status == 1 and "may have newer data" in said, f"half a mirror does not start without evidence: {said}")
+    must("lvm lvs --foreign --nohints --all mirror")  # a missing disk alone does not make it fail
+    must("""mkdir /root/broken && printf '#!/bin/sh\\n[ $1 != lvs ] && exec /sbin/lvm "$@"' >/root/broken/lvm && """
+         "chmod +x /root/broken/lvm")
+    status, said = act("one", "start", f"{SHORT_WAIT} PATH=/root/broken:$PATH")
+    expect(status == 1 and "may have newer data" in said, f"nor does it start if lvs fails: {said}")
     connect()
     status, said = act("one", "start", SHORT_WAIT)
     expect(status == 1 and "is not visible" in said, f"a start without disks gives up: {said}")
