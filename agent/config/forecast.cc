@@ -3,20 +3,18 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "agent/config/fence_config.h"
+#include "agent/config/forecast_facts.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/fence_rule.h"
-#include "agent/core/fencing/tie_break.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/partner/copy_leases.h"
-#include "agent/core/view/disk_signs.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
 #include "ccm/wire/watchdog_layout.h"
@@ -24,55 +22,13 @@
 namespace hapair::agent {
 namespace {
 
-std::string time_text(Duration time) {
-  const double ms = ms_of(time);
-  return ms < 10'000 ? fmt::format("{:.0f} ms", ms) : fmt::format("{:.0f} s", ms / 1000);
-}
-
-// Whether the partner's ccmd answers, which poison requires. "_alone" means that the partner has lost only a daemon;
-// its disks are then not preempted.
-enum class PartnersCcm : std::uint8_t { answers, gone, answers_alone, gone_alone };
-
-bool reaches(const FenceDeviceConfig& device, PartnersCcm ccm) {
-  if (preempts_disks(device)) return ccm == PartnersCcm::answers || ccm == PartnersCcm::gone;
-  return !is_poison(device) || ccm == PartnersCcm::answers || ccm == PartnersCcm::answers_alone;
-}
-
 // True if the device switches an outlet or a virtual machine. A BMC has no "plug" or "port" option.
 bool names_outlet(const FenceDeviceConfig& device) {
   return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
 }
 
-// One reserved pool is enough for its owner. This assumes that the pools are at home.
-bool shows_life_on_disks(const AgentConfig& config) {
-  const auto reserves = [&config](const NodeName& node) {
-    return std::ranges::any_of(config.pools,
-                               [&node](const PoolConfig& pool) { return pool.home == node && is_reserved(pool); });
-  };
-  return config.takeover.silence >= DiskSigns::kShortestSilence &&
-         (std::ranges::all_of(config.pools, is_reserved) ||
-          (reserves(config.pair.node) && reserves(config.pair.partner)));
-}
-
 // Planned moves, by an operator or at a shutdown, can be negotiated over a mailbox disk.
 constexpr std::string_view kMovesOverTheDisk = "; hapair takeover and giveback still work through the disk";
-
-// Lists the devices that can fence in this case, such as "rails, then pdu-1 with pdu-2". "with" joins the devices of
-// one level. Empty if there are none.
-std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone) {
-  std::string names;
-  int level = 0;
-  for (const FenceDeviceConfig& device : config.fencing.devices) {
-    if (!reaches(device, ccm)) continue;
-    names += (names.empty() ? "" : device.level == level ? " with " : ", then ") + device.name;
-    level = device.level;
-  }
-  return names;
-}
-
-bool has_disk(const AgentConfig& config) {
-  return std::ranges::any_of(config.pair.networks, [](const auto& network) { return !network.device.empty(); });
-}
 
 std::string channel_names(const AgentConfig& config, bool disks) {
   std::string names;
@@ -81,18 +37,6 @@ std::string channel_names(const AgentConfig& config, bool disks) {
     append_item(names, network.title(), " or ");
   }
   return names;
-}
-
-Duration silence_timeout(const AgentConfig& config) { return std::max(config.takeover.silence, config.takeover.hold); }
-
-bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
-
-// How much longer the loser of the tie-break waits before it fences in a split, if both nodes have the same timings.
-// Zero with Corosync, where quorum decides.
-Duration losers_delay(const AgentConfig& config) {
-  const SplitTimes times = split_times(config.fencing);
-  if (config.arbiter == ArbiterKind::corosync || times.acting == Duration{}) return {};
-  return times.acting + kSplitMargin;
 }
 
 // What the fencing rule knows of a silent partner from the configuration alone.
@@ -115,9 +59,9 @@ std::string wait_text(const AgentConfig& config, Duration wait) {
   if (config.arbiter == ArbiterKind::corosync) {
     return fmt::format(
         "{} after this node gains quorum without it, plus 5.2 x quorum.device.timeout if there is a quorum device",
-        time_text(wait));
+        forecast_time(wait));
   }
-  return fmt::format("{} after the claim is committed to the mailbox disks", time_text(wait));
+  return fmt::format("{} after the claim is committed to the mailbox disks", forecast_time(wait));
 }
 
 // The forecast for a failure that allows a takeover. `known` starts the sentence, and says when the takeover begins.
@@ -169,7 +113,7 @@ Forecast links_lost(const AgentConfig& config) {
     return {
         FailureKind::rails_lost, "all rails fail while both nodes are healthy",
         fmt::format("heartbeats continue over {} (interconnect-lost); both nodes keep serving and neither is fenced{}",
-                    left, has_disk(config) ? kMovesOverTheDisk : ""),
+                    left, has_mailbox_disk(config) ? kMovesOverTheDisk : ""),
         true};
   }
   return {FailureKind::rails_lost, "all rails fail while both nodes are healthy",
@@ -180,7 +124,7 @@ Forecast links_lost(const AgentConfig& config) {
 
 Forecast all_links_lost(const AgentConfig& config) {
   const std::string failure = "all rails and networks fail while both nodes are healthy";
-  if (has_disk(config)) {
+  if (has_mailbox_disk(config)) {
     return {
         FailureKind::all_links_lost, failure,
         fmt::format("heartbeats continue over {} (interconnect-lost); both nodes keep serving and neither is fenced{}",
@@ -212,8 +156,8 @@ Forecast all_links_lost(const AgentConfig& config) {
           fmt::format(
               "after {} the node with the shorter delay_ms fences the other. With equal delays {} fences first, and "
               "its partner waits {} longer until the devices have been measured",
-              time_text(silence_timeout(config)), std::min(config.pair.node.view(), config.pair.partner.view()),
-              time_text(losers_delay(config))),
+              forecast_time(silence_timeout(config)), std::min(config.pair.node.view(), config.pair.partner.view()),
+              forecast_time(losers_delay(config))),
           true};
 }
 
@@ -226,7 +170,7 @@ Forecast fence_fails(const AgentConfig& config) {
   return {FailureKind::fence_device_lost, fmt::format("{} is down, and no fence device answers", partner),
           fmt::format("there is no takeover. After {} rounds, {} apart, fencing is retried with backoff until a device "
                       "answers. If you know that {} is powered off, run here: hapair confirm-down {}",
-                      config.fencing.attempts, time_text(config.fencing.retry), partner, partner),
+                      config.fencing.attempts, forecast_time(config.fencing.retry), partner, partner),
           false};
 }
 
@@ -251,7 +195,7 @@ Forecast mains_lost(const AgentConfig& config) {
   row.by_itself = device != config.fencing.devices.end() || wait;
   if (device != config.fencing.devices.end()) {
     row.outcome =
-        fmt::format("after {} of silence it is fenced by {}", time_text(silence_timeout(config)), device->name);
+        fmt::format("after {} of silence it is fenced by {}", forecast_time(silence_timeout(config)), device->name);
     if (preempts_disks(*device)) add_unreserved_pools(config, row);
   } else if (wait) {
     row.outcome = fmt::format("this node takes over when its lease expires, {}", wait_text(config, *wait));
@@ -281,7 +225,7 @@ void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                  "quorum: it does not fence, its pools stop when their leases expire, and an operator is needed",
                  true});
   const std::string cut = fmt::format("{} loses contact with {} and with Corosync's other votes", node, partner);
-  if (has_disk(config)) {
+  if (has_mailbox_disk(config)) {
     all.push_back(
         {FailureKind::isolated, cut,
          fmt::format(
@@ -290,11 +234,12 @@ void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
          true});
     return;
   }
-  all.push_back({FailureKind::isolated, cut,
-                 fmt::format("it stops its pools when its lease expires, {} after its last successful quorum check, "
-                             "and its watchdog resets it if they have not stopped {} later; {}",
-                             time_text(config.lease.duration), time_text(config.lease.stop), served_then(config)),
-                 true});
+  all.push_back(
+      {FailureKind::isolated, cut,
+       fmt::format("it stops its pools when its lease expires, {} after its last successful quorum check, "
+                   "and its watchdog resets it if they have not stopped {} later; {}",
+                   forecast_time(config.lease.duration), forecast_time(config.lease.stop), served_then(config)),
+       true});
 }
 
 void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
@@ -309,17 +254,17 @@ void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                  "the nodes cancel each other's leases and keep serving; takeover by lease expiry is unavailable until "
                  "the disks are back",
                  true});
-  all.push_back({FailureKind::isolated,
-                 fmt::format("{} loses contact with {} and with the mailbox disks", node, partner),
-                 fmt::format("it stops its pools when its lease expires, {} after its last read of the disks, and its "
-                             "watchdog resets it if they have not stopped {} later; {}",
-                             time_text(config.lease.duration), time_text(config.lease.stop), served_then(config)),
-                 true});
+  all.push_back(
+      {FailureKind::isolated, fmt::format("{} loses contact with {} and with the mailbox disks", node, partner),
+       fmt::format("it stops its pools when its lease expires, {} after its last read of the disks, and its "
+                   "watchdog resets it if they have not stopped {} later; {}",
+                   forecast_time(config.lease.duration), forecast_time(config.lease.stop), served_then(config)),
+       true});
   const bool fences = !device_names(config).empty();
   const std::string stops = fmt::format(
       "{} stops its own pools too, {} after its last read of the disks, because it cannot rule out that {} is taking "
       "them over; they restart when the disks are back. If {} is powered off, run here: hapair confirm-down {}",
-      node, time_text(config.lease.duration), partner, partner, partner);
+      node, forecast_time(config.lease.duration), partner, partner, partner);
   all.push_back(
       {FailureKind::partner_and_mailbox_lost, fmt::format("{} is down, and the mailbox disks fail too", partner),
        !fences ? stops
@@ -347,7 +292,7 @@ Forecast stalled(const AgentConfig& config) {
             false};
   }
   return taken(config, FailureKind::storage_stalled, failure,
-               fmt::format("after another {}", time_text(*config.takeover.storage_stalled)), "hapair takeover",
+               fmt::format("after another {}", forecast_time(*config.takeover.storage_stalled)), "hapair takeover",
                PartnersCcm::answers);
 }
 
@@ -366,7 +311,7 @@ std::optional<Forecast> storage_fenced(const AgentConfig& config) {
                   fmt::format("{} is still running after being fenced by {}", partner, device->name),
                   fmt::format("the reserved disks reject its writes. It drops its addresses and stops the pool as soon "
                               "as it runs again, or at its next monitor (every {})",
-                              time_text(longest)),
+                              forecast_time(longest)),
                   true};
 }
 
@@ -386,7 +331,7 @@ std::optional<Forecast> poisoned(const AgentConfig& config) {
                   fmt::format("it receives the order over a rail, stops all pools, confirms and keeps running; if its "
                               "hapaird has not done so within {} (ccm.poison.bound_ms), {}. {} needs a connected rail, "
                               "so it does not help if the rails fail or {} has no power",
-                              time_text(poison.bound), reset, device->name, partner),
+                              forecast_time(poison.bound), reset, device->name, partner),
                   poison.reset != ccm::PoisonReset::none};
 }
 
@@ -397,17 +342,17 @@ std::string who_fences(const PacemakerConfig& pacemaker) {
   return fmt::format(
       "this node forces a Corosync membership check (pacemaker.look_at_once), which drops it within {} "
       "(pacemaker.consensus_ms); Pacemaker then fences it",
-      time_text(pacemaker.consensus));
+      forecast_time(pacemaker.consensus));
 }
 
 std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
-  const std::string known = time_text(silent_after(config));
+  const std::string known = forecast_time(silent_after(config));
   return {
       {FailureKind::partner_down, partner + " is down or hung",
        fmt::format("detected {} after its last heartbeat. Once a fence device reports its power off, or after {} of "
                    "silence, {} and promotes its pools on this node",
-                   known, time_text(silence_timeout(config)), who_fences(config.pacemaker)),
+                   known, forecast_time(silence_timeout(config)), who_fences(config.pacemaker)),
        true},
       {FailureKind::partner_reboots, partner + " reboots, panics or is reset",
        "as above: Pacemaker fences it, or sees it leave the cluster", true},
@@ -428,70 +373,13 @@ std::vector<Forecast> under_pacemaker(const AgentConfig& config) {
   };
 }
 
-// Adds every possible proof that the partner has stopped.
-void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
-  steps.push_back(
-      {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
-  Duration round{};
-  for (const FenceDeviceConfig& device : config.fencing.devices) {
-    if (is_poison(device)) {
-      // A dead partner's rails disconnect when the first read times out.
-      round += device.delay + config.pair.operation_deadline;
-      continue;
-    }
-    round += device.delay + (preempts_disks(device) ? 2 : 3) * device.timeout;  // status, off, status
-  }
-  const std::string devices = device_names(config);
-  const auto wait = lease_wait(config);
-  if (!devices.empty()) {
-    const int rounds = config.fencing.attempts;
-    const bool skips_turn = has_disk(config) || shows_life_on_disks(config);
-    if (!skips_turn && !wins_ties(config) && split_times(config.fencing).delay == Duration{} &&
-        losers_delay(config) > Duration{}) {
-      steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
-    }
-    steps.push_back({fmt::format("{} confirms the fence (retried with backoff after {} rounds)", devices, rounds),
-                     rounds * round + (rounds - 1) * config.fencing.retry});
-  }
-  if (wait) {
-    // Fencing and the wait for the lease run in parallel, and the first proof counts.
-    steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
-                                 config.arbiter == ArbiterKind::corosync
-                                     ? "Corosync forms a ring with quorum and without it"
-                                     : "it stays silent, and the claim is committed to the mailbox disks"),
-                     config.arbiter == ArbiterKind::corosync ? std::nullopt : std::optional(kClaimRests)});
-    steps.push_back(
-        {fmt::format("{}its lease expires: lease.duration_ms ({}), lease.stop_ms ({}), the watchdog's reset time ({}), "
-                     "and 1 % for clock drift{}",
-                     devices.empty() ? "" : "and ", time_text(config.lease.duration), time_text(config.lease.stop),
-                     time_text(ccm::reset_bound_of(config.pair.watchdog->timeout)),
-                     config.arbiter == ArbiterKind::corosync
-                         ? "; plus 5.2 x quorum.device.timeout if there is a quorum device"
-                         : ""),
-         wait});
-  }
-  if (devices.empty() && !wait) {
-    steps.push_back({"an operator confirms that it is down", std::nullopt});
-  }
-}
-
-// A level with an unusable device can never confirm a fence.
-AgentConfig with_usable_devices(const AgentConfig& config) {
-  AgentConfig usable = config;
-  for (const FenceDeviceConfig& device : config.fencing.devices) {
-    if (proof_of(device) != StatusMeaning::unusable) continue;
-    std::erase_if(usable.fencing.devices, [&device](const auto& each) { return each.level == device.level; });
-  }
-  return usable;
-}
-
 bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device) && device.action == FenceAction::off; }
 
 // Without a witness, only a loss of power or a reboot ends the partner's copy.
 void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string partner = config.pair.partner.text();
   const bool witness = config.arbiter == ArbiterKind::mailbox && lease_wait(config);
-  const bool lives_on_disks = has_disk(config) || rule_in_split(config) == FenceRule::partner_lives;
+  const bool lives_on_disks = has_mailbox_disk(config) || rule_in_split(config) == FenceRule::partner_lives;
   for (Forecast& row : all) {
     if (row.kind == FailureKind::all_links_lost && lives_on_disks && !witness) row.by_itself = false;
     if (!witness && (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost))
@@ -509,7 +397,7 @@ void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   const bool by_outlet = config.takeover.automatic && std::ranges::any_of(config.fencing.devices, names_outlet);
   all.push_back(
       {FailureKind::standby_copy_lost, partner + " loses mains power, and its BMC with it, while a pool is on DRBD",
-       witness     ? fmt::format("writes go on {} after the witness has chosen this node's copy", time_text(kCopyLease))
+       witness ? fmt::format("writes go on {} after the witness has chosen this node's copy", forecast_time(kCopyLease))
        : by_outlet ? "writes wait until its outlet is switched off"
                    : "writes wait until you run here: hapair confirm-down " + partner,
        witness || by_outlet});
@@ -527,7 +415,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
   all.push_back(
       taken(config, FailureKind::partner_down, partner + " is down or hung",
             fmt::format("detected {} after its last heartbeat; after {} of silence",
-                        time_text(silent_after(config) + takeover.hold), time_text(silence_timeout(config)))));
+                        forecast_time(silent_after(config) + takeover.hold), forecast_time(silence_timeout(config)))));
   if (takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0) {
     all.push_back({FailureKind::partner_powered_off, partner + " is powered off",
                    "takeover starts at once if every device of one level is verified and reports power off", true});
@@ -551,24 +439,24 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
        config.hand_over_at_shutdown
            ? "it releases its pools and this node takes over immediately, if its shutdown.hand_over matches this node's"
            : "it keeps its pools, if its shutdown.hand_over is false as here, and this node waits " +
-                 time_text(takeover.reboot_silent) + " for it to boot",
+                 forecast_time(takeover.reboot_silent) + " for it to boot",
        true});
   if (lease_wait(config)) {
     const Duration renewed = config.lease.duration + config.lease.stop;
     const std::string reset = fmt::format(
         "its pools keep running while it restarts; their leases are not renewed, so within {} they stop or its "
         "watchdog resets it, and this node takes over once that is proven",
-        time_text(renewed + ccm::reset_bound_of(config.pair.watchdog->timeout)));
+        forecast_time(renewed + ccm::reset_bound_of(config.pair.watchdog->timeout)));
     all.push_back({FailureKind::daemon_lost,
                    fmt::format("{}'s hapaird or ccmd crashes or hangs, and does not recover", partner), reset, true});
   } else {
     all.push_back(taken(config, FailureKind::daemon_lost,
                         fmt::format("{}'s hapaird crashes or hangs while its pools keep running", partner),
-                        fmt::format("it has {} to restart; then", time_text(takeover.agent_silent)),
+                        fmt::format("it has {} to restart; then", forecast_time(takeover.agent_silent)),
                         "hapair takeover --force", PartnersCcm::answers_alone));
     all.push_back(taken(config, FailureKind::ccmd_lost,
                         fmt::format("{}'s ccmd crashes while its pools keep running", partner),
-                        fmt::format("it has {} to restart; then", time_text(takeover.ccm_silent)),
+                        fmt::format("it has {} to restart; then", forecast_time(takeover.ccm_silent)),
                         "hapair takeover --force", PartnersCcm::gone_alone));
   }
   all.push_back(stalled(config));
@@ -577,7 +465,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
   if (config.arbiter == ArbiterKind::corosync) add_quorum_lost(config, all);
   if (config.arbiter == ArbiterKind::mailbox && lease_wait(config)) {
     add_mailbox_lost(config, all);
-  } else if (has_disk(config)) {
+  } else if (has_mailbox_disk(config)) {
     all.push_back({FailureKind::mailbox_lost, "the mailbox disk fails",
                    "hapair status reports it; the disk carries only heartbeats and notices, so service is not affected",
                    true});
@@ -586,7 +474,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
       config.takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0;
   const std::string wait = proves_power_off
                                ? fmt::format("waits {} for the other, then takes over if that reads off; otherwise",
-                                             time_text(Lifecycle::kPartnerWait))
+                                             forecast_time(Lifecycle::kPartnerWait))
                                : "serves nothing until the other answers; if the other stays down";
   all.push_back({FailureKind::both_lose_power, fmt::format("{} and {} lose power together", node, partner),
                  fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
@@ -603,33 +491,6 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
   }
   if (has_drbd_pool(config.pools)) add_replication(config, all);
   return all;
-}
-
-std::vector<TimelineStep> takeover_timeline(const AgentConfig& given) {
-  const AgentConfig config = with_usable_devices(given);
-  std::vector<TimelineStep> steps;
-  steps.push_back({"heartbeats time out on every link: unreachable", silent_after(config)});
-  const bool by_cluster = config.arbiter == ArbiterKind::pacemaker;
-  if (by_cluster) {
-    steps.push_back({"Pacemaker fences it and promotes the clone here", std::nullopt});
-  } else {
-    steps.push_back({"it stays unreachable for takeover.hold_ms", config.takeover.hold});
-  }
-  steps.push_back({"this node writes its claim to disk", std::nullopt});
-  if (!by_cluster) add_proofs(config, steps);  // a promotion is the proof
-  Duration longest{};
-  std::string which;
-  for (const PoolConfig& pool : config.pools) {
-    // In the worst case, the resources start in sequence.
-    Duration start{};
-    for (const ResourceConfig& resource : pool.resources) start += resource.start_timeout;
-    if (start > longest) {
-      longest = start;
-      which = pool.name.text();
-    }
-  }
-  steps.push_back({fmt::format("the resources start (limited by their timeouts, {})", which), longest});
-  return steps;
 }
 
 }  // namespace hapair::agent

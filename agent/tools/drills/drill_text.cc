@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "agent/config/forecast.h"
 #include "agent/config/limits.h"
+#include "agent/config/takeover_timeline.h"
 #include "agent/tools/drills/report.h"
 #include "agent/tools/drills/scarcity.h"
 #include "agent/tools/render/text.h"

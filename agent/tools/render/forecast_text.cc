@@ -4,6 +4,7 @@
 
 #include "agent/config/forecast.h"
 #include "agent/config/limits.h"
+#include "agent/config/takeover_timeline.h"
 #include "agent/config/uncovered.h"
 
 namespace hapair::cli {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "agent/config/limits.h"
+#include "agent/config/takeover_timeline.h"
 #include "agent/config/uncovered.h"
 #include "tests/unit/golden_text.h"
 

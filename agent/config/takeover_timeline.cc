@@ -1,0 +1,93 @@
+#include "agent/config/takeover_timeline.h"
+
+#include <fmt/core.h>
+
+#include "agent/config/fence_config.h"
+#include "agent/config/forecast_facts.h"
+#include "agent/config/limits.h"
+#include "agent/config/reservation_config.h"
+#include "agent/core/arbiter/lease.h"
+#include "ccm/wire/watchdog_layout.h"
+
+namespace hapair::agent {
+namespace {
+
+bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
+
+// Adds every possible proof that the partner has stopped.
+void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
+  steps.push_back(
+      {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
+  Duration round{};
+  for (const FenceDeviceConfig& device : config.fencing.devices) {
+    if (is_poison(device)) {
+      // A dead partner's rails disconnect when the first read times out.
+      round += device.delay + config.pair.operation_deadline;
+      continue;
+    }
+    round += device.delay + (preempts_disks(device) ? 2 : 3) * device.timeout;  // status, off, status
+  }
+  const std::string devices = device_names(config);
+  const auto wait = lease_wait(config);
+  if (!devices.empty()) {
+    const int rounds = config.fencing.attempts;
+    const bool skips_turn = has_mailbox_disk(config) || shows_life_on_disks(config);
+    if (!skips_turn && !wins_ties(config) && split_times(config.fencing).delay == Duration{} &&
+        losers_delay(config) > Duration{}) {
+      steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
+    }
+    steps.push_back({fmt::format("{} confirms the fence (retried with backoff after {} rounds)", devices, rounds),
+                     rounds * round + (rounds - 1) * config.fencing.retry});
+  }
+  if (wait) {
+    // Fencing and the wait for the lease run in parallel, and the first proof counts.
+    steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
+                                 config.arbiter == ArbiterKind::corosync
+                                     ? "Corosync forms a ring with quorum and without it"
+                                     : "it stays silent, and the claim is committed to the mailbox disks"),
+                     config.arbiter == ArbiterKind::corosync ? std::nullopt : std::optional(kClaimRests)});
+    steps.push_back(
+        {fmt::format(
+             "{}its lease expires: lease.duration_ms ({}), lease.stop_ms ({}), the watchdog's reset time ({}), "
+             "and 1 % for clock drift{}",
+             devices.empty() ? "" : "and ", forecast_time(config.lease.duration), forecast_time(config.lease.stop),
+             forecast_time(ccm::reset_bound_of(config.pair.watchdog->timeout)),
+             config.arbiter == ArbiterKind::corosync ? "; plus 5.2 x quorum.device.timeout if there is a quorum device"
+                                                     : ""),
+         wait});
+  }
+  if (devices.empty() && !wait) {
+    steps.push_back({"an operator confirms that it is down", std::nullopt});
+  }
+}
+
+}  // namespace
+
+std::vector<TimelineStep> takeover_timeline(const AgentConfig& given) {
+  const AgentConfig config = with_usable_devices(given);
+  std::vector<TimelineStep> steps;
+  steps.push_back({"heartbeats time out on every link: unreachable", silent_after(config)});
+  const bool by_cluster = config.arbiter == ArbiterKind::pacemaker;
+  if (by_cluster) {
+    steps.push_back({"Pacemaker fences it and promotes the clone here", std::nullopt});
+  } else {
+    steps.push_back({"it stays unreachable for takeover.hold_ms", config.takeover.hold});
+  }
+  steps.push_back({"this node writes its claim to disk", std::nullopt});
+  if (!by_cluster) add_proofs(config, steps);  // a promotion is the proof
+  Duration longest{};
+  std::string which;
+  for (const PoolConfig& pool : config.pools) {
+    // In the worst case, the resources start in sequence.
+    Duration start{};
+    for (const ResourceConfig& resource : pool.resources) start += resource.start_timeout;
+    if (start > longest) {
+      longest = start;
+      which = pool.name.text();
+    }
+  }
+  steps.push_back({fmt::format("the resources start (limited by their timeouts, {})", which), longest});
+  return steps;
+}
+
+}  // namespace hapair::agent
