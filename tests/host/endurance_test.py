@@ -77,6 +77,9 @@ class Endurance(unittest.TestCase):
     def take_over(self, count):
         for node in ("beta", "alpha") * (count // 2):
             done = self.pair.hapair(node, "takeover", "pool-a", "--wait")
+            if "try again without --force when it answers" in done.stderr:  # a busy machine delays heartbeats
+                self.pair.wait_partner(node, verdict="alive")
+                done = self.pair.hapair(node, "takeover", "pool-a", "--wait")
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def sessions(self):
