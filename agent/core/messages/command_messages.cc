@@ -205,7 +205,7 @@ std::string ResetAccepted::render(const Names& /*names*/) const {
 std::string CannotProve::render(const Names& names) const {
   return fmt::format(
       "{0}: without a fence device there is no proof that {1} has stopped the pool. "
-      "If {1} is running, try again without --force when it answers. Otherwise, {2}",
+      "If {1} is only slow, try again without --force when it answers. Otherwise, {2}",
       names.pool, names.partner, advice.render(names));
 }
 
