@@ -76,12 +76,17 @@ class DrbdCases:
     def pool_of(self, server):
         return next(pool for pool in self.replicated if pool.home == server.node)
 
+    def all_disks_are(self, server, state):
+        return server.must("cat /proc/drbd").count(f"ds:{state}") >= len(self.replicated)
+
     def wait_redundant(self):
         self.pair.wait_home()
         for server in self.lab.servers:
             wait(f"{server.node} is healthy", lambda: server.run("hapair health", LONG_S)[0] == 0)
-            expect(server.must("cat /proc/drbd").count("ds:UpToDate/UpToDate") >= len(self.replicated),
+            # Each kernel is asked about its own copy, because the source learns last that the target is current.
+            expect(all(self.all_disks_are(each, "UpToDate/") for each in (self.partner_of(server), server)),
                    f"health on {server.node} is ok only after the resynchronization")
+            wait(f"DRBD on {server.node} knows that", lambda: self.all_disks_are(server, "UpToDate/UpToDate"))
             expect("Split-Brain" not in server.must("dmesg"), f"{server.node} has seen no split brain")
         self.pair.wait_writes()
 
