@@ -34,6 +34,7 @@ enum class FailureKind : std::uint8_t {
   stays_off,
   replication_lost,
   standby_copy_lost,
+  handover_lost,
 };
 
 constexpr std::string_view text_of(FailureKind kind) {
@@ -92,6 +93,8 @@ constexpr std::string_view text_of(FailureKind kind) {
       return "replication-lost";
     case FailureKind::standby_copy_lost:
       return "standby-copy-lost";
+    case FailureKind::handover_lost:
+      return "handover-lost";
   }
   return "unknown";
 }

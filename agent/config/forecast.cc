@@ -9,6 +9,7 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/forecast_facts.h"
+#include "agent/config/forecast_mains.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
 #include "agent/core/arbiter/lease.h"
@@ -21,11 +22,6 @@
 
 namespace hapair::agent {
 namespace {
-
-// True if the device switches an outlet or a virtual machine. A BMC has no "plug" or "port" option.
-bool names_outlet(const FenceDeviceConfig& device) {
-  return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
-}
 
 // Planned moves, by an operator or at a shutdown, can be negotiated over a mailbox disk.
 constexpr std::string_view kMovesOverTheDisk = "; hapair takeover and giveback still work through the disk";
@@ -52,16 +48,6 @@ FenceRule rule_in_split(const AgentConfig& config) {
   facts.partner_lives = config.arbiter != ArbiterKind::corosync && shows_life_on_disks(config);
   facts.quorum_withholds = config.arbiter == ArbiterKind::corosync;
   return first_rule_against(facts);
-}
-
-// Describes when the wait for a lease's expiry begins.
-std::string wait_text(const AgentConfig& config, Duration wait) {
-  if (config.arbiter == ArbiterKind::corosync) {
-    return fmt::format(
-        "{} after this node gains quorum without it, plus 5.2 x quorum.device.timeout if there is a quorum device",
-        forecast_time(wait));
-  }
-  return fmt::format("{} after the claim is committed to the mailbox disks", forecast_time(wait));
 }
 
 // The forecast for a failure that allows a takeover. `known` starts the sentence, and says when the takeover begins.
@@ -172,35 +158,6 @@ Forecast fence_fails(const AgentConfig& config) {
                       "answers. If you know that {} is powered off, run here: hapair confirm-down {}",
                       config.fencing.attempts, forecast_time(config.fencing.retry), partner, partner),
           false};
-}
-
-// A preemption permits only the reserved pools. Pools on DRBD have a row of their own.
-void add_unreserved_pools(const AgentConfig& config, Forecast& row) {
-  if (std::ranges::all_of(config.pools, is_reserved) || std::ranges::any_of(config.fencing.devices, names_outlet))
-    return;
-  row.outcome += "; pools without reserved disks wait for hapair confirm-down";
-  row.by_itself =
-      std::ranges::all_of(config.pools, [](const PoolConfig& pool) { return is_reserved(pool) || drbd_of(pool); });
-}
-
-Forecast mains_lost(const AgentConfig& config) {
-  const std::string partner = config.pair.partner.text();
-  Forecast row{FailureKind::mains_lost, partner + " loses mains power, and its BMC with it",
-               fmt::format("there is no takeover until you run here: hapair confirm-down {}", partner), false};
-  if (!config.takeover.automatic) return row;
-  const auto device = std::ranges::find_if(config.fencing.devices, [](const FenceDeviceConfig& each) {
-    return !is_poison(each) && (proof_of(each) != StatusMeaning::power || names_outlet(each));
-  });
-  const auto wait = lease_wait(config);
-  row.by_itself = device != config.fencing.devices.end() || wait;
-  if (device != config.fencing.devices.end()) {
-    row.outcome =
-        fmt::format("after {} of silence it is fenced by {}", forecast_time(silence_timeout(config)), device->name);
-    if (preempts_disks(*device)) add_unreserved_pools(config, row);
-  } else if (wait) {
-    row.outcome = fmt::format("this node takes over when its lease expires, {}", wait_text(config, *wait));
-  }
-  return row;
 }
 
 // What happens to the pools of a node that stopped them because it saw neither its partner nor the arbiter.
@@ -490,6 +447,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
          "nothing is served, because this node cannot tell that from a split", false});
   }
   if (has_drbd_pool(config.pools)) add_replication(config, all);
+  if (auto handover = handover_lost(config)) all.push_back(std::move(*handover));
   return all;
 }
 

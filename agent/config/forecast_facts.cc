@@ -67,4 +67,17 @@ Duration losers_delay(const AgentConfig& config) {
   return times.acting + kSplitMargin;
 }
 
+bool names_outlet(const FenceDeviceConfig& device) {
+  return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
+}
+
+std::string wait_text(const AgentConfig& config, Duration wait) {
+  if (config.arbiter == ArbiterKind::corosync) {
+    return fmt::format(
+        "{} after this node gains quorum without it, plus 5.2 x quorum.device.timeout if there is a quorum device",
+        forecast_time(wait));
+  }
+  return fmt::format("{} after the claim is committed to the mailbox disks", forecast_time(wait));
+}
+
 }  // namespace hapair::agent

@@ -19,6 +19,10 @@ AgentConfig with_usable_devices(const AgentConfig& config);
 // Lists the devices that can fence in this case, such as "rails, then pdu-1 with pdu-2". "with" joins the devices of
 // one level. Empty if there are none.
 std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone);
+// True if the device switches an outlet or a virtual machine. A BMC has no "plug" or "port" option.
+bool names_outlet(const FenceDeviceConfig& device);
+// Describes when the wait for a lease's expiry begins.
+std::string wait_text(const AgentConfig& config, Duration wait);
 bool has_mailbox_disk(const AgentConfig& config);
 // One reserved pool is enough for its owner. This assumes that the pools are at home.
 bool shows_life_on_disks(const AgentConfig& config);

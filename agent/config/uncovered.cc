@@ -48,6 +48,8 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return "add a rail on another network";
     case FailureKind::standby_copy_lost:
       return manual ? "" : "add a mailbox disk with watchdogs, or switched outlets as a second fence level";
+    case FailureKind::handover_lost:
+      return "add switched outlets; otherwise run hapair confirm-down then";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:

@@ -113,6 +113,19 @@ TEST_F(AForecast, a_split_holds_drbd_writes_if_both_nodes_show_life_on_reserved_
   EXPECT_FALSE(listed());
 }
 
+TEST_F(AForecast, a_failure_during_a_handover_needs_an_operator_if_the_pair_relies_on_leases) {
+  const auto listed = [this] {
+    return std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind) > 0;
+  };
+  EXPECT_FALSE(listed()) << "mains-lost includes it";
+  use_leases(ArbiterKind::mailbox, seconds(10));
+  EXPECT_TRUE(listed());
+  config_.fencing.devices.front().options = {{"plug", "3"}};
+  EXPECT_FALSE(listed());
+  config_.fencing.devices.clear();
+  EXPECT_TRUE(listed());
+}
+
 TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {
   config_.arbiter = ArbiterKind::pacemaker;
   config_.pacemaker.consensus = milliseconds(500);
