@@ -41,7 +41,8 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return R"(use a mailbox disk with watchdogs and "arbiter": "mailbox", so that writes to DRBD go on)";
     case FailureKind::returns_alone:
       if (only_drbd) return {};
-      return "add switched outlets; otherwise run hapair takeover or hapair confirm-down then";
+      return "add switched outlets; otherwise verify then that the partner is off, and run hapair takeover or hapair "
+             "confirm-down";
     case FailureKind::stays_off:
       return R"(set "action": "cycle" for the fence device)";
     case FailureKind::replication_lost:
@@ -49,7 +50,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::standby_copy_lost:
       return manual ? "" : "add a mailbox disk with watchdogs, or switched outlets as a second fence level";
     case FailureKind::handover_lost:
-      return "add switched outlets; otherwise run hapair confirm-down then";
+      return "add switched outlets; otherwise verify then that it is off, and run hapair confirm-down";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:
