@@ -15,6 +15,7 @@ from site_lab import MAILBOX, SiteLab, SitePair, ask, hapair
 from stack_lab import LONG_S, wait
 
 NOTICE_S = 100  # health queries a BMC once a minute
+HANDOVER_S = 10  # from a release until the taker has its lease, or is found silent
 UNPROMISED_S = 50  # a fault lasts this long if service need not return
 
 
@@ -47,6 +48,13 @@ def may_lose_handover(first, last, health):
     unproven = Mains if "bmc" in last.lab.features else (Mains, PowerOff, Hang)
     return (isinstance(first, Move) and isinstance(last, unproven) and last.server.node != first.pool.home
             and any(each["kind"] == "handover-lost" for each in health["uncovered"]))
+
+
+def failed_at_release(events, pool_name):
+    """Whether the survivor's events show that it released the pool just before the partner's last verdict."""
+    released = [each["wall_us"] for each in events if each["text"].startswith(f"{pool_name}: releasing -> released")]
+    verdicts = [each["wall_us"] for each in events if each["kind"] == "verdict"]
+    return bool(released and verdicts) and 0 <= verdicts[-1] - released[-1] <= HANDOVER_S * 1e6
 
 
 class Chaos:
@@ -94,6 +102,8 @@ class Chaos:
         try:
             self.pair.wait_writes(NOTICE_S)
         except MachineError:
+            require(failed_at_release(failure.partner.events(), pool.name), "true-health",
+                    f"{pool.name} stays down, although {failure.server.node} did not fail during its handover")
             show(f"  {pool.name} needs confirm-down: health lists handover-lost")
             hapair(failure.partner, f"confirm-down {failure.server.node}")
 
