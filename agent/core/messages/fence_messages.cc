@@ -55,11 +55,11 @@ Message LifeOnDisks::render(const Names& names) const {
 }
 
 Message SignsDisturbed::render(const Names& names) const {
-  return {
-      Severity::warning, "disk-life-unknown",
-      fmt::format("{}, so {} may fence first",
-                  slow ? "this node's signs of life are slow" : "this node has lost the shared disks or its clients",
-                  names.partner)};
+  return {Severity::warning, "disk-life-unknown",
+          fmt::format(
+              "{}, so {} may fence first",
+              slow ? "this node's signs of life are slow" : "this node cannot reach the shared disks or its clients",
+              names.partner)};
 }
 
 Message Preempted::render(const Names& names) const {

@@ -112,7 +112,8 @@ void DiskSigns::follow_silence(Instant now, bool resumed) {
   const bool trouble = troubled();
   if (std::exchange(watch_->troubled, trouble) == trouble) return;
   if (trouble) watch_->disturbed_before = watch_->disturbed_at;
-  if (trouble && watch_->must_yield && !watch_->disturbed_at) out_.log(now, partner_.decision(), msg::SignsDisturbed{});
+  if (trouble && watch_->must_yield && !std::exchange(watch_->trouble_logged, true))
+    out_.log(now, partner_.decision(), msg::SignsDisturbed{});
   const bool brief = !trouble && now - watch_->disturbed_at.value_or(now) < config_.policy.silence / 3;
   watch_->disturbed_at = brief ? watch_->disturbed_before : now;
 }

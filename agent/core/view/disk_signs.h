@@ -70,6 +70,7 @@ class DiskSigns {
     bool must_yield = false;
     bool partner_lives = false;
     bool troubled = false;
+    bool trouble_logged = false;
     std::optional<Instant> late_beat_at{};  // within the last silence timeout
     std::optional<Instant> overdue_at{};    // when a sign of this node was last overdue
     std::optional<Instant> disturbed_at{};
