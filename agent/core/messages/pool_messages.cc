@@ -187,8 +187,8 @@ Message FailureExpired::render(const Names& names) const {
 
 Message ReleaseNotTaken::render(const Names& names) const {
   return {Severity::error, "needs-operator",
-          fmt::format("{0}: released, but {1} did not take it, so no node serves it. Repair the cause; the start is "
-                      "retried automatically, or at once with: hapair takeover {0}",
+          fmt::format("{0}: released, but {1} has not confirmed that it serves it, so the pool may be down. For the "
+                      "cause, run: hapair status",
                       names.pool, names.partner)};
 }
 
