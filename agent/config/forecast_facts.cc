@@ -68,7 +68,9 @@ Duration losers_delay(const AgentConfig& config) {
 }
 
 bool names_outlet(const FenceDeviceConfig& device) {
-  return device.kind == FenceKind::agent && (fence_option(device, "plug") || fence_option(device, "port"));
+  const bool plug_is_address = fence_option(device, "port_as_ip") || fence_option(device, "port-as-ip");
+  return device.kind == FenceKind::agent && !plug_is_address &&
+         (fence_option(device, "plug") || fence_option(device, "port"));
 }
 
 std::string wait_text(const AgentConfig& config, Duration wait) {

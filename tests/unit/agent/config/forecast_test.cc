@@ -113,6 +113,13 @@ TEST_F(AForecast, a_split_holds_drbd_writes_if_both_nodes_show_life_on_reserved_
   EXPECT_FALSE(listed());
 }
 
+TEST_F(AForecast, a_bmc_whose_plug_is_its_address_is_not_an_outlet) {
+  config_.fencing.devices.front().options = {{"plug", "192.0.2.9"}, {"port_as_ip", "1"}};
+  EXPECT_EQ(std::ranges::count(uncovered_failures(config_), mains_lost, &Uncovered::kind), 1);
+  use_leases(ArbiterKind::mailbox, seconds(10));
+  EXPECT_EQ(std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind), 1);
+}
+
 TEST_F(AForecast, a_failure_during_a_handover_needs_an_operator_if_the_pair_relies_on_leases) {
   const auto listed = [this] {
     return std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind) > 0;
