@@ -102,6 +102,12 @@ std::string address_and_outlet(const FenceDeviceConfig& device) {
   return target;
 }
 
+bool is_bmc_agent(const FenceDeviceConfig& device) {
+  return fence_option(device, "port_as_ip") || fence_option(device, "port-as-ip") ||
+         std::ranges::any_of(std::array{"ipmi", "redfish", "ilo", "drac"},
+                             [&device](const char* word) { return device.program.contains(word); });
+}
+
 ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
   return {.argv = {std::move(program)},
           .environment = usual_environment(),

@@ -13,6 +13,8 @@ namespace hapair::agent {
 void read_switch_options(ccm::ConfigObject& object, const ccm::PairConfig& pair, FenceDeviceConfig& device);
 // The address, followed by every option that selects a port or an outlet. Empty without an address.
 std::string address_and_outlet(const FenceDeviceConfig& device);
+// Judges by the program's name, or by "port_as_ip", which only agents without outlets have.
+bool is_bmc_agent(const FenceDeviceConfig& device);
 
 ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action);
 // FenceAgentAPI: one option per line of the standard input. A status call exits with 0 for on and 2 for off.

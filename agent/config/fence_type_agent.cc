@@ -49,9 +49,7 @@ class AgentType final : public FenceType {
   }
   [[nodiscard]] std::string target(const FenceDeviceConfig& device) const override {
     // The target is known only for a BMC or an explicit outlet. Other agents may choose the outlet by the node's name.
-    const bool bmc = std::ranges::any_of(std::array{"ipmi", "redfish", "ilo", "drac"},
-                                         [&device](const char* word) { return device.program.contains(word); });
-    const bool exact = bmc || fence_option(device, "plug") || fence_option(device, "port");
+    const bool exact = is_bmc_agent(device) || fence_option(device, "plug") || fence_option(device, "port");
     return exact && switches_power(device) ? address_and_outlet(device) : "";
   }
   void prepare(const FenceDeviceConfig& /*device*/) const override {}

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "agent/config/fence_config.h"
+#include "agent/config/fence_programs.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
 #include "agent/core/fencing/tie_break.h"
@@ -68,8 +69,7 @@ Duration losers_delay(const AgentConfig& config) {
 }
 
 bool names_outlet(const FenceDeviceConfig& device) {
-  const bool plug_is_address = fence_option(device, "port_as_ip") || fence_option(device, "port-as-ip");
-  return device.kind == FenceKind::agent && !plug_is_address &&
+  return device.kind == FenceKind::agent && !is_bmc_agent(device) &&
          (fence_option(device, "plug") || fence_option(device, "port"));
 }
 

@@ -19,7 +19,7 @@ AgentConfig with_usable_devices(const AgentConfig& config);
 // Lists the devices that can fence in this case, such as "rails, then pdu-1 with pdu-2". "with" joins the devices of
 // one level. Empty if there are none.
 std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCcm::gone);
-// True if the device switches an outlet or a virtual machine. A BMC has a "plug" or "port" only as its address.
+// True if the device switches an outlet or a virtual machine. A BMC does not, even with a "plug" or "port".
 bool names_outlet(const FenceDeviceConfig& device);
 // Describes when the wait for a lease's expiry begins.
 std::string wait_text(const AgentConfig& config, Duration wait);

@@ -120,6 +120,14 @@ TEST_F(AForecast, a_bmc_whose_plug_is_its_address_is_not_an_outlet) {
   EXPECT_EQ(std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind), 1);
 }
 
+TEST_F(AForecast, a_bmc_with_an_unused_plug_is_not_an_outlet) {
+  config_.fencing.devices.front().program = "/usr/sbin/fence_ipmilan";
+  config_.fencing.devices.front().options = {{"ip", "192.0.2.9"}, {"plug", "beta"}};
+  EXPECT_EQ(std::ranges::count(uncovered_failures(config_), mains_lost, &Uncovered::kind), 1);
+  config_.fencing.devices.front().program = "/usr/sbin/fence_apc";
+  EXPECT_EQ(std::ranges::count(uncovered_failures(config_), mains_lost, &Uncovered::kind), 0);
+}
+
 TEST_F(AForecast, a_failure_during_a_handover_needs_an_operator_if_the_pair_relies_on_leases) {
   const auto listed = [this] {
     return std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind) > 0;
