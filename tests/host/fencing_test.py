@@ -323,6 +323,10 @@ class ThirdRelease(Released):
         self.assert_safe()
 
 
+class FourthRelease(ThirdRelease):
+    release = "276b64d5"
+
+
 class SecondRelease(ThirdRelease):
     release = "8934805"
 

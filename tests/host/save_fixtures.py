@@ -1,6 +1,6 @@
 """Runs a pair of a release, and saves what it stored in the *-release.tar.gz files of this folder.
 
-usage: python3 tests/host/save_fixtures.py e7fd02a|8934805|23cdf917"""
+usage: python3 tests/host/save_fixtures.py e7fd02a|8934805|23cdf917|276b64d5"""
 
 import contextlib
 import io
@@ -8,9 +8,10 @@ import signal
 import sys
 import tarfile
 
-from fresh_servers import wait_until
+from fresh_servers import FreshServers, wait_until
+from jobs_test import RELEASED_BACKUP, install_fence_agent
 from smb_pair import CLIENT, SmbPair
-from smb_test import OFFICE, RELEASED_POOL
+from smb_test import OFFICE, RELEASED_POOLS
 from upgrade_test import FIXTURES, NODES, LocalPair, released_build, scripted
 
 
@@ -18,30 +19,47 @@ def exercise(pair, release):
     pair.use_network()
     reach = pair.folder / "reach"
     reach.write_text(f'shift; exec {pair.commands["hapair"][0]} --config {pair.config("alpha")} "$@"')
+
+    def run_drill():
+        drill = pair.hapair("beta", "drill", "run", "planned", "--yes", "local", "--probe", "command:/bin/true",
+                            "--patience", "30s")
+        print(drill.stdout, drill.stderr)
+
+    for node in NODES:
+        pair.change_config(node, lambda config: config.update(
+            drills={"partner_command": ["/bin/sh", str(reach)], "allow": ["planned"]}))
+        if release != "e7fd02a":
+            pair.change_config(node, lambda config: config.update(
+                fencing={"devices": [{"name": "power", "agent": "/bin/true"}]}))
+    if release == "276b64d5":
+        # It drills only a healthy pair.
+        for node in NODES:
+            pair.change_config(node, lambda config: config.update(takeover={"automatic": True}))
+        pair.start()
+        pair.wait("the pair is healthy", lambda: pair.hapair("beta", "health").returncode == 0)
+        run_drill()
+        for node, program in reversed(pair.processes):
+            pair.stop(node, program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
     for node in NODES:
         def change(config):
             config["ccm"] |= {"rails": [{"name": "shm", "fabric": "shm", "dir": str(pair.folder / "shm")}],
                               "networks": [],
                               "watchdog": {"device": str(pair.folder / "no-watchdog"), "timeout_ms": 10000}}
-            config |= {"arbiter": "mailbox",
-                       "drills": {"partner_command": ["/bin/sh", str(reach)], "allow": ["planned"]}}
-            if release != "e7fd02a":
-                config["fencing"] = {"devices": [{"name": "power", "agent": "/bin/true"}]}
+            config |= {"arbiter": "mailbox", "takeover": {"automatic": False}}
         pair.change_config(node, change)
     pair.start()
     pair.wait_served("alpha")
     pair.wait("the disk carries heartbeats", lambda: all(
         pair.status(node)["ccm"]["networks"][0]["state"] == "beats" for node in NODES))
-    drill = pair.hapair("beta", "drill", "run", "planned", "--yes", "local", "--probe", "command:/bin/true",
-                        "--patience", "30s")
-    print(drill.stdout, drill.stderr)
+    if release != "276b64d5":
+        run_drill()
     pair.hapair("beta", "takeover")
     pair.wait_served("beta")
     pair.hapair("beta", "disable", "giveback", "--reason", "fixture").check_returncode()
     if release != "e7fd02a":
         pair.hapair("beta", "pool", "move", "pool-a", "beta", "--wait").check_returncode()
         pair.wait("the device is trusted", lambda: (pair.folder / "beta/state/fence-trust").exists())
-    if release == "23cdf917":
+    if release in RELEASED_POOLS:
         # A setting that the partner has not seen needs state file 7.
         pair.hapair("beta", "pool", "clear", "pool-a", "--wait").check_returncode()
         pair.stop("alpha", "hapaird", signal.SIGUSR2)
@@ -53,7 +71,7 @@ def exercise(pair, release):
         pair.stop(node, program, signal.SIGKILL)
 
 
-def save_smb_pool(build):
+def save_smb_pool(build, release):
     """A pool with a user, a file, and the saved address of a named client."""
     with contextlib.ExitStack() as cleanup:
         pair = SmbPair(build, cleanup.callback, build.parent / "source/resource-agents")
@@ -67,8 +85,28 @@ def save_smb_pool(build):
                    "alice writes")
         wait_until(lambda: "alice" in pair.run("alpha", "cat", "/var/lib/office/.hapair-smb/state/users").stdout,
                    "her ID is recorded")
-        pair.shell("alpha", f"tar --create --gzip --xattrs --numeric-owner --file {RELEASED_POOL} --exclude reserve "
-                            "--exclude msg.sock --directory /var/lib/office .hapair-smb office")
+        if release != "23cdf917":
+            pair.hapair("alpha", "pool", "add-user", "office", "carol", "--group", "sales", data="secret\nsecret\n")
+        pair.shell("alpha", f"tar --create --gzip --xattrs --numeric-owner --file {RELEASED_POOLS[release]} "
+                            "--exclude reserve --exclude msg.sock --directory /var/lib/office .hapair-smb office")
+
+
+def save_backup(build):
+    """Of a pair with a password file, and with an alert script that this release leaves out."""
+    with contextlib.ExitStack() as cleanup:
+        pair = FreshServers(build, cleanup.callback)
+        install_fence_agent(pair)
+        for node in NODES:
+            pair.shell(node, f"""mkdir /etc/hapair; cd /etc/hapair; echo '#!/bin/sh' >alert; chmod 755 alert
+                                 umask 077; echo password-of-{node} >bmc""")
+        fence = "/usr/local/bin/fence_test password_file=/etc/hapair/bmc ip=10.0.0.1"
+        pool = f"name=pool-a,home=alpha,device={pair.disk('pool-a')},directory=/var/lib/pool-a,fstype=ext4"
+        pair.run("alpha", "hapair", "init", "--apply", "--partner", "beta", "--fence", fence + "2", "--partner-fence",
+                 fence + "1", "--pool", pool, "--without", "reservations", *pair.via).check_returncode()
+        pair.shell("alpha",
+                   """sed -i 's|"pools":|"alerts": [{"path": "/etc/hapair/alert"}], &|' /etc/hapair/hapair.json""")
+        for words in (["apply"], ["backup", str(RELEASED_BACKUP)]):
+            pair.run("alpha", "hapair", *words, *pair.via).check_returncode()
 
 
 def main():
@@ -86,8 +124,10 @@ def main():
                 archive.addfile(member, io.BytesIO(content))
     finally:
         pair.end()
-    if release == "23cdf917":
-        save_smb_pool(released_build(release))
+    if release in RELEASED_POOLS:
+        save_smb_pool(released_build(release), release)
+    if release == "276b64d5":
+        save_backup(released_build(release))
 
 
 if __name__ == "__main__":

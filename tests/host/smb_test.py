@@ -20,7 +20,9 @@ OFFICE = "//10.88.2.10"
 DOMAIN_PASSWORD = "A-long-passw0rd"
 HUNG_DATABASE = ("import socket, time; server = socket.socket(socket.AF_UNIX); "
                  "server.bind('/run/systemd/userdb/org.example.Users'); server.listen(999); time.sleep(999)")
-RELEASED_POOL = Path(__file__).resolve().with_name("third-release-smb.tar.gz")  # written by save_fixtures.py
+# Written by save_fixtures.py.
+RELEASED_POOLS = {release: Path(__file__).resolve().with_name(f"{name}-release-smb.tar.gz")
+                  for release, name in (("23cdf917", "third"), ("276b64d5", "fourth"))}
 
 
 class WithPair(unittest.TestCase):
@@ -82,11 +84,11 @@ class Recipe(WithPair):
         self.assertEqual(data.with_suffix(".back").read_bytes(), data.read_bytes())
         self.assertEqual(pair.shell("beta", "stat -c %u /var/lib/office/office/*").split(), ["70000", "70000"])
 
-    def test_a_pool_of_the_third_release_keeps_its_user_and_its_named_client(self):
+    def open_released_pool(self, release):
         pair = self.pair
         pool = pair.pool("office", "alpha", 10, "clients=desk")
         pair.shell("alpha", f"mount /run/disks/office /mnt; tar --extract --xattrs --xattrs-include='*' "
-                            f"--numeric-owner --file {RELEASED_POOL} --directory /mnt; umount /mnt")
+                            f"--numeric-owner --file {RELEASED_POOLS[release]} --directory /mnt; umount /mnt")
         for node in ("alpha", "beta"):
             pair.shell(node, "echo 'search lab.test' >>/etc/resolv.conf")
         pair.shell("beta", "usermod --uid 2002 alice")
@@ -94,6 +96,14 @@ class Recipe(WithPair):
         self.assertIn("fixture\n", pair.smbclient(f"{OFFICE}/office", "get file -"))
         pair.move("office", "beta")
         pair.wait_health("beta", "knows this user by the ID 2001")
+
+    def test_a_pool_of_the_third_release_keeps_its_user_and_its_named_client(self):
+        self.open_released_pool("23cdf917")
+
+    def test_a_pool_of_the_fourth_release_also_keeps_its_own_account(self):
+        self.open_released_pool("276b64d5")
+        self.assertIn("fixture\n", self.pair.smbclient(f"{OFFICE}/office", "get file -", "carol%secret"))
+        self.assertRegex(self.pair.hapair("beta", "pool", "exec", "office", "--", "id", "carol"), "uid=70000.*sales")
 
 
 class LocalUsers(WithPair):

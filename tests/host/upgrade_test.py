@@ -27,7 +27,8 @@ from json_answers import Schemas  # noqa: E402
 from world.layout import NODES, partner_of  # noqa: E402
 
 FIXTURES = {release: ROOT / f"tests/host/{name}-release.tar.gz"
-            for release, name in (("e7fd02a", "first"), ("8934805", "second"), ("23cdf917", "third"))}
+            for release, name in (("e7fd02a", "first"), ("8934805", "second"), ("23cdf917", "third"),
+                                  ("276b64d5", "fourth"))}
 
 
 def released_build(release="e7fd02a"):
@@ -303,6 +304,10 @@ class ThirdStoredData(SecondStoredData):
             self.pair.wait(f"{node} shows the hold", lambda: ("pinned", "fixture of a hold") in holds(node))
 
 
+class FourthStoredData(ThirdStoredData):
+    release = "276b64d5"
+
+
 class SourceInstallation(Local):
     def test_it_follows_the_prefix_and_needs_no_checkout(self):
         prefix = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -384,6 +389,10 @@ class SecondRelease(Local):
 
 class ThirdRelease(SecondRelease):
     release = "23cdf917"
+
+
+class FourthRelease(SecondRelease):
+    release = "276b64d5"
 
 
 if __name__ == "__main__":
