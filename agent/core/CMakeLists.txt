@@ -26,7 +26,7 @@ hapair_library(hapair_agent_core OPTIMISED
           replication/copy_outdater.cc replication/down_proofs.cc replication/write_holds.cc
           status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc
-          view/engine_state.cc view/fence_rules.cc
+          view/engine_state.cc view/fence_rules.cc view/life_evidence.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

@@ -32,6 +32,7 @@
 #include "agent/core/status/advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/verdict_explainer.h"
+#include "agent/core/view/life_evidence.h"
 
 namespace hapair::agent {
 
@@ -77,6 +78,7 @@ class Engine {
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return state_.partner.view(); }
   [[nodiscard]] bool hears_partner() const { return state_.partner.responds(); }
   [[nodiscard]] bool partner_known_down() const { return state_.partner.known_down(); }
+  [[nodiscard]] std::string_view partner_life_evidence() const { return life_evidence(state_); }
   [[nodiscard]] bool partner_wants_fence() const { return state_.partner.wants_fence(); }
   [[nodiscard]] bool record_unwritable() const { return state_.store.failing(); }
   [[nodiscard]] const StandbyDirectives& standby() const { return state_.store.wanted().standby; }

@@ -187,6 +187,7 @@ void describe_partner(const Engine& engine, const PartnerLink& link, const Agent
   partner.set_verdict(std::string(heartbeat::text_of(assessment.verdict)));
   partner.set_since_ns(ns_of(assessment.since));
   partner.set_known_down(engine.partner_known_down());
+  partner.set_life_evidence(std::string(engine.partner_life_evidence()));
   for (const heartbeat::Evidence& evidence : assessment.because) {
     control::v1::Evidence& out = *partner.add_because();
     out.set_when_ns(ns_of(evidence.when));

@@ -75,7 +75,12 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
   const PartnerTrouble& trouble = trouble_of(status);
   Finding finding{trouble.verdict == Verdict::unproven ? "key" : "partner", trouble.cannot_take_over ? partner : "",
                   sentence, run_on(trouble.on_partner ? partner : status.node(), trouble.command, trouble.before)};
-  if (trouble.verdict == Verdict::unreachable && serves_alone_under_lease(status))
+  const std::string& evidence = status.partner_status().life_evidence();
+  if (trouble.verdict == Verdict::unreachable && !evidence.empty()) {
+    finding.text += ", but " + evidence;
+    finding.next_step = run_on(status.node(), "hapair rails test", "repair the links");
+  }
+  if (trouble.verdict == Verdict::unreachable && evidence.empty() && serves_alone_under_lease(status))
     finding.next_step =
         run_on(status.node(), "hapair confirm-down " + partner,
                "check its power and its links. The pools here depend on their leases; if it is off and will stay off");

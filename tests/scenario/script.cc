@@ -360,6 +360,7 @@ void Script::reset_intervals() {
   options.poison_reset = poison_reset_;
   options.room = room_;
   options.replicated_pools = replicated_pools_;
+  options.reserved_pools[0] = reserves_first_pool_;
   options.reserved_pools[1] = reserves_second_pool_;
   options.without_signs = without_signs_;
   if (shipped_) use_shipped_timings(options);
@@ -472,6 +473,11 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     // Before the first boot: pool-a is replicated. With the word "and-reservation", pool-b has reserved disks.
     replicated_pools_ = 1;
     reserves_second_pool_ = words.size() > 1 && words[1] == "and-reservation";
+    reset_intervals();
+    return {};
+  }
+  if (what == "reserve-only-pool-a") {  // before the first boot
+    reserves_first_pool_ = true;
     reset_intervals();
     return {};
   }

@@ -37,6 +37,7 @@ class Script {
   bool network_ = false;
   std::size_t rails_ = 0;
   std::size_t replicated_pools_ = 0;
+  bool reserves_first_pool_ = false;
   bool reserves_second_pool_ = false;
   bool corosync_ = false;
   Duration device_slack_{};

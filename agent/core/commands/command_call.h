@@ -3,6 +3,7 @@
 
 #include <expected>
 #include <string>
+#include <vector>
 
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/messages/command_messages.h"
@@ -23,6 +24,13 @@ struct CommandCall {
   // Takes a message, or a pool and a message.
   [[nodiscard]] std::unexpected<std::string> refuse(const auto&... message) const {
     return std::unexpected(out.render(message...));
+  }
+  // For a command that moves `pools`.
+  [[nodiscard]] CommandReply accept(std::string text, std::uint64_t decision,
+                                    const std::vector<PoolIndex>& pools) const {
+    CommandReply reply{true, std::move(text), decision};
+    for (const PoolIndex pool : pools) reply.pools.push_back(view.config.pools[pool].name);
+    return reply;
   }
   [[nodiscard]] bool names_one_pool() const {
     return command.pools.size() == 1 && command.pools.front() < view.pools.size();

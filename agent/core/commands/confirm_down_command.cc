@@ -6,6 +6,7 @@
 
 #include "agent/core/messages/copy_messages.h"
 #include "agent/core/messages/directive_messages.h"
+#include "agent/core/view/life_evidence.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -38,6 +39,9 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   const Duration needed = view.config.policy.beats_end * view.strain.factor;
   if (silent < needed || (view.partner.runs(now) && !overridden))
     return out.render(msg::SilenceTooShort{silent, needed});
+  if (const std::string_view evidence = life_evidence(view); !evidence.empty())
+    return out.render(msg::ShowsLife{evidence});
+  if (view.signs.still_reading(now)) return out.render(msg::SignsPending{});
   // After a takeover by lease, the confirmation still frees this node from its leases and allows --partner-down.
   std::optional<std::string> refusal;
   if (view.partner.proven_down()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
@@ -56,8 +60,11 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
   const auto& [view, out, driver, now, command] = call;
   if (auto why = confirmation_refusal(call)) return std::unexpected(std::move(*why));
   const std::uint64_t decision = out.new_decision();
-  bool takes_pools = false;
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) takes_pools |= view.pools[i].claims() || is_taken(view, i);
+  std::vector<PoolIndex> taken;
+  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
+    if (view.pools[i].claims() || is_taken(view, i)) taken.push_back(i);
+  }
+  const bool takes_pools = !taken.empty();
   out.log(now, decision, msg::ConfirmedDown{command.by, takes_pools});
   partner.confirm_down(command.by);
   const PoolEvent event =
@@ -67,8 +74,7 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
     if (view.pools[i].claims()) driver.join_decision(i, decision);
     if (is_taken(view, i)) driver.fire(now, i, Trigger{event, decision});
   }
-  // --wait follows the decision in the reply, and would never end if that moves no pool.
-  return CommandReply{true, out.render(msg::ConfirmationAccepted{takes_pools}), takes_pools ? decision : 0};
+  return call.accept(out.render(msg::ConfirmationAccepted{takes_pools}), takes_pools ? decision : 0, taken);
 }
 
 }  // namespace hapair::agent

@@ -38,7 +38,7 @@ CommandResult give_back(const CommandCall& call, PlannedMoves& moves) {
       driver.fire(now, pool, Trigger{PoolEvent::operator_giveback, decision});
     }
   }
-  return CommandReply{true, out.render(msg::GivebackAccepted{names, vetoes_first}), decision};
+  return call.accept(out.render(msg::GivebackAccepted{names, vetoes_first}), decision, chosen);
 }
 
 }  // namespace hapair::agent

@@ -131,7 +131,7 @@ CommandResult take_over(const CommandCall& call, FenceCoordinator& fence) {
     if (command.kind == OperatorCommand::Kind::takeover && returns_automatically(call, pool))
       text += ". " + out.render(pool, msg::ReturnsAutomatically{view.config.policy.giveback_stable});
   }
-  return CommandReply{true, std::move(text), decision};
+  return call.accept(std::move(text), decision, chosen);
 }
 
 }  // namespace hapair::agent

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/core/model/event_kinds.h"
+#include "agent/core/model/health_level.h"
 #include "agent/core/model/model.h"
 #include "ccm/base/join.h"
 
@@ -258,6 +259,15 @@ std::string MayHavePower::render(const Names& names) const {
   return fmt::format("{} is {}, not unreachable, so it may still have power; power it off first{}", names.partner,
                      heartbeat::text_of(verdict),
                      can_be_forced ? ". If it is off and something else answers at its address, add --force" : "");
+}
+
+std::string ShowsLife::render(const Names& names) const {
+  return fmt::format("{} {}, so it is running; repair the links, or power it off and try again when that has ended",
+                     names.partner, evidence);
+}
+
+std::string SignsPending::render(const Names& names) const {
+  return fmt::format("{} {} signs of life from {}; try again shortly", names.self, kStillReadingSigns, names.partner);
 }
 
 std::string StrainHidesPartner::render(const Names& names) const {

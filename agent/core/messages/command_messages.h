@@ -136,6 +136,15 @@ struct MayHavePower {
   [[nodiscard]] std::string render(const Names& names) const;
 };
 
+struct ShowsLife {
+  std::string_view evidence{};
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
+struct SignsPending {
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
 struct StrainHidesPartner {
   std::string_view strain{};
   [[nodiscard]] std::string render(const Names& names) const;

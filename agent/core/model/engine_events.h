@@ -456,6 +456,7 @@ struct CommandReply {
   bool accepted = false;
   std::string text;
   std::uint64_t decision = 0;
+  std::vector<PoolName> pools{};  // those that the command moves
 };
 struct EngineOutput {
   std::optional<PersistRequest> persist;

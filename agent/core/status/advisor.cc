@@ -12,6 +12,7 @@
 #include "agent/core/status/fence_advisor.h"
 #include "agent/core/status/node_status.h"
 #include "agent/core/status/trouble_advisor.h"
+#include "agent/core/view/life_evidence.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -231,10 +232,24 @@ NodeReason reason_for(const EngineState& view, PoolRange pools) {
   return reason.empty() ? warning_reason(view, pools) : reason;
 }
 
+// No advice may offer a confirmation that would be refused.
+NodeReason without_refused_confirmation(const EngineState& view, NodeReason reason) {
+  const std::string_view evidence = life_evidence(view);
+  if (evidence.empty() || !reason.to_do.contains("hapair confirm-down")) return reason;
+  const std::string_view partner = view.config.partner.view();
+  if (!reason.why.contains(evidence)) reason.why += fmt::format("; {} {}", partner, evidence);
+  reason.to_do = fmt::format("repair the links, or switch {} off", partner);
+  return reason;
+}
+
 }  // namespace
 
-NodeReason node_reason(const EngineState& view) { return reason_for(view, {0, view.pools.size()}); }
+NodeReason node_reason(const EngineState& view) {
+  return without_refused_confirmation(view, reason_for(view, {0, view.pools.size()}));
+}
 
-NodeReason pool_reason(const EngineState& view, PoolIndex pool) { return reason_for(view, {pool, pool + 1}); }
+NodeReason pool_reason(const EngineState& view, PoolIndex pool) {
+  return without_refused_confirmation(view, reason_for(view, {pool, pool + 1}));
+}
 
 }  // namespace hapair::agent

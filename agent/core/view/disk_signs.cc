@@ -108,6 +108,7 @@ void DiskSigns::follow_silence(Instant now, bool resumed) {
     watch_->late_beat_at.reset();
     if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{false});
   }
+  watch_->has_lasted = now >= began_at + config_.policy.silence;
   check_own_sign(now);
   const bool trouble = troubled();
   if (std::exchange(watch_->troubled, trouble) == trouble) return;
@@ -125,8 +126,16 @@ bool DiskSigns::wants_to_give() const {
   return !withholds_signs() && !partner_.went_down();
 }
 
+bool DiskSigns::partner_may_hold_disks() const {
+  return watch_ && reserves() && !partner_.went_down() &&
+         any_in(pools_, PoolState::unsettled, PoolState::elsewhere, PoolState::released);
+}
+
+// Without a claim, the signs still decide whether an operator may confirm that the partner is down.
 bool DiskSigns::wants_to_read() const {
-  return watch_ && reserves() && (writes_wait_ || any_in(pools_, PoolState::claiming, PoolState::fencing));
+  if (!watch_ || !reserves()) return false;
+  return writes_wait_ || any_in(pools_, PoolState::claiming, PoolState::fencing) ||
+         (watch_->has_lasted && partner_may_hold_disks());
 }
 
 void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
@@ -190,6 +199,11 @@ bool DiskSigns::undecided() const {
   return !gave_up && (!watched_long_enough() || (!watch_->own && wants_to_give()));
 }
 
+bool DiskSigns::still_reading(Instant now) const {
+  return (wants_to_read() || partner_may_hold_disks()) && !watched_long_enough() &&
+         now < watch_->last_life_at + 3 * config_.policy.silence;
+}
+
 std::optional<Instant> DiskSigns::quiet_since() const {
   if (!watch_ || !watch_->may_skip_turn || watch_->partner_lives || watch_->troubled || disturbed_at())
     return std::nullopt;
@@ -212,6 +226,7 @@ std::optional<Instant> DiskSigns::disturbed_at() const {
 
 void DiskSigns::add_wakeups(Wakeup& wakeup) const {
   if (watch_ && watch_->late_beat_at) wakeup.at(*watch_->late_beat_at + config_.policy.silence);
+  if (partner_may_hold_disks() && !watch_->has_lasted) wakeup.at(watch_->began_at + config_.policy.silence);
   if (wants_to_give() && !giving_.began_at) wakeup.at(giving_.due);
   if (wants_to_read() && !reading_.began_at) wakeup.at(reading_.due);
 }

@@ -46,6 +46,8 @@ class DiskSigns {
   [[nodiscard]] bool preempted() const { return watch_ && watch_->own == SignGiven::Result::preempted; }
   // True while a pending disk read could still show that the partner is alive.
   [[nodiscard]] bool undecided() const;
+  // The same for an operator's confirmation, which does not wait for disks that never answer.
+  [[nodiscard]] bool still_reading(Instant now) const;
   // For rule 1: since when the partner has shown no sign of life. Empty if missing signs prove nothing.
   [[nodiscard]] std::optional<Instant> quiet_since() const;
   // For the second rule: when this node lost or regained the disks or its clients. If its signs are slow, the
@@ -71,6 +73,7 @@ class DiskSigns {
     bool partner_lives = false;
     bool troubled = false;
     bool trouble_logged = false;
+    bool has_lasted = false;                // for the silence timeout
     std::optional<Instant> late_beat_at{};  // within the last silence timeout
     std::optional<Instant> overdue_at{};    // when a sign of this node was last overdue
     std::optional<Instant> disturbed_at{};
@@ -87,6 +90,7 @@ class DiskSigns {
   [[nodiscard]] bool withholds_signs() const;
   [[nodiscard]] bool watched_long_enough() const;
   [[nodiscard]] bool wants_to_give() const;
+  [[nodiscard]] bool partner_may_hold_disks() const;
   [[nodiscard]] bool wants_to_read() const;
   [[nodiscard]] std::uint32_t reserved_pools_in_service() const;
   [[nodiscard]] bool signs_slow() const;

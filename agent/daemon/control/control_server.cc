@@ -24,6 +24,7 @@ void tell(const CommandReply& answer, control::v1::Reply& reply) {
   reply.mutable_command()->set_accepted(answer.accepted);
   reply.mutable_command()->set_reason(answer.text);
   reply.mutable_command()->set_decision(answer.decision);
+  for (const PoolName& pool : answer.pools) reply.mutable_command()->add_pools(pool.text());
 }
 
 CommandReply test_fence(ControlHandler& handler, const control::v1::FenceTestRequest& request) {

@@ -9,7 +9,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           commands/drbd_commands.cc commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
           commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
-          commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/reload_command.cc commands/resource_command.cc
+          commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/progress_watch.cc commands/reload_command.cc commands/resource_command.cc
           commands/restart_command.cc commands/screen.cc commands/top_command.cc keys/key_commands.cc
           keys/local_keys.cc keys/rotation_step.cc mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc
           mailbox/mailbox_pools.cc mailbox/mailbox_observation.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc

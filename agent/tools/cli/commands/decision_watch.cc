@@ -18,12 +18,26 @@ bool at_rest(const std::string& state) {
 
 }  // namespace
 
-void DecisionWatch::add(const control::v1::RecordEntry& record) {
+DecisionWatch::DecisionWatch(Goal goal, const std::vector<std::string>& pools) : goal_(goal) {
+  for (const std::string& pool : pools) pools_[pool] = "asked";
+}
+
+void DecisionWatch::add(const control::v1::StatusReply& status) {
+  for (const control::v1::PoolStatus& pool : status.pools()) {
+    const auto watched = pools_.find(pool.name());
+    const bool here = goal_ == Goal::served_here;
+    if (watched != pools_.end() && (here ? pool.state() : pool.partner_state()) == agent::PoolState::serving)
+      watched->second = here ? "serving" : "elsewhere";
+  }
+}
+
+bool DecisionWatch::add(const control::v1::RecordEntry& record) {
+  if (!seen_.insert(record.SerializeAsString()).second) return false;
   // Once the partner has had the pool, only the status tells the outcome. It may return the pool within one heartbeat.
   if (const auto pool = pools_.find(record.pool()); goal_ == Goal::served_by_partner && pool != pools_.end()) {
     if (pool->second == agent::PoolState::released && field_of(record, "to") == agent::PoolState::acquiring)
       pool->second = "elsewhere";
-    if (pool->second == agent::PoolState::elsewhere) return;
+    if (pool->second == agent::PoolState::elsewhere) return true;
   }
   if (record.kind() == event_kind::kVetoesAsked) pools_[record.pool()] = "asked";
   if (record.kind() == event_kind::kVetoed) pools_[record.pool()] = "serving";
@@ -34,6 +48,7 @@ void DecisionWatch::add(const control::v1::RecordEntry& record) {
   if (kept && goal_ == Goal::served_here) pools_[record.pool()] = "stopped";
   if (record.severity() == agent::Severity::error || record.severity() == agent::Severity::warning)
     trouble_ = record.text();
+  return true;
 }
 
 std::vector<std::string> DecisionWatch::pools() const {

@@ -1,8 +1,10 @@
-// Follows the events of one decision until all its pools have settled, for `--wait`.
+// Follows the pools of one command until all have settled, for `--wait`. The status shows that a pool has arrived,
+// under whichever decision. The events of the command's own decision show why it has not.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,8 +20,13 @@ class DecisionWatch {
     std::string text;  // each pool's state, and the last error
   };
 
-  explicit DecisionWatch(Goal goal) : goal_(goal) {}
-  void add(const control::v1::RecordEntry& record);
+  // A hapaird before 0.5.0 names no pools. Those in the events count too.
+  explicit DecisionWatch(Goal goal, const std::vector<std::string>& pools = {});
+
+  // Returns false for an event that was added before.
+  bool add(const control::v1::RecordEntry& record);
+  // Call it after adding the events up to the time of `status`.
+  void add(const control::v1::StatusReply& status);
   [[nodiscard]] std::vector<std::string> pools() const;
   // Set once all pools have settled.
   [[nodiscard]] std::optional<Outcome> outcome() const;
@@ -28,6 +35,7 @@ class DecisionWatch {
   Goal goal_;
   std::map<std::string, std::string> pools_;  // the last state of each pool
   std::string trouble_;
+  std::set<std::string> seen_;  // the events
 };
 
 }  // namespace hapair::cli

@@ -115,6 +115,9 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
   // An older hapaird does not report whether the pool may run on the partner.
   const bool certain = found->has_may_run_on_partner() && !found->may_run_on_partner();
+  if (const std::string& evidence = status.partner_status().life_evidence(); !certain && !evidence.empty())
+    return Outcome{false, fmt::format("{} is stopped here, but {} {} and may be running it; repair the links", pool,
+                                      status.partner(), evidence)};
   return Outcome{
       certain,
       fmt::format("{} is stopped here, but {} is {} and {}", pool, status.partner(), status.partner_status().verdict(),

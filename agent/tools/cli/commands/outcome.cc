@@ -6,37 +6,29 @@
 #include <cstdio>
 
 #include "agent/core/model/health_level.h"
+#include "agent/tools/cli/commands/progress_watch.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/record_text.h"
 
 namespace hapair::cli {
 namespace {
 
-// Longer than the default veto timeout, giveback.bound_ms and the first retries.
-constexpr Duration kStandstill = std::chrono::seconds(20);
-
 bool is_too_early(const control::v1::CommandReply& answer) {
-  return !answer.accepted() && answer.reason().contains(agent::kStillChecking);
+  return !answer.accepted() &&
+         (answer.reason().contains(agent::kStillChecking) || answer.reason().contains(agent::kStillReadingSigns));
 }
 
-std::expected<Outcome, Failure> follow_decision(const Common& common, std::uint64_t decision, DecisionWatch& watch) {
-  auto client = connect(common);
-  if (!client) return std::unexpected(client.error());
+// Prints the events of the decision that `watch` has not seen.
+std::expected<void, Failure> read_events(const Common& common, std::uint64_t decision, DecisionWatch& watch) {
   control::v1::Request request;
-  request.mutable_follow()->mutable_filter()->set_decision(decision);
-  const auto first = client->ask(request);
-  if (!first) return std::unexpected(first.error());
-  const auto take = [&, style = style_of_terminal()](const control::v1::RecordEntry& record) {
-    if (!common.json) print(event_line(record, style));
-    watch.add(record);
-  };
-  for (const auto& record : first->records().records()) take(record);
-  while (true) {
-    if (const Judgement outcome = watch.outcome()) return *outcome;
-    const auto record = client->next_followed();
-    if (!record) return std::unexpected(record.error());
-    take(*record);
+  request.mutable_records()->set_decision(decision);
+  const auto reply = ask(common, request);
+  if (!reply) return std::unexpected(reply.error());
+  for (const control::v1::RecordEntry& record : reply->records().records()) {
+    if (watch.add(record) && !common.json) print(event_line(record, style_of_terminal()));
   }
+  std::fflush(stdout);
+  return {};
 }
 
 }  // namespace
@@ -67,7 +59,7 @@ Exit report_command(const Common& common, const control::v1::CommandReply& answe
     if (common.json) print_json(json);
     return Exit::ok;
   }
-  const auto outcome = wait(common, answer.decision());
+  const auto outcome = wait(common, answer);
   if (!outcome) return complain(common, outcome.error());
   json["succeeded"] = outcome->succeeded;
   json["outcome"] = outcome->text;
@@ -80,10 +72,15 @@ Exit report_command(const Common& common, const control::v1::CommandReply& answe
 }
 
 Wait wait_for_move(DecisionWatch::Goal goal) {
-  return [goal](const Common& common, std::uint64_t decision) -> std::expected<Outcome, Failure> {
-    if (decision == 0) return Outcome{true, "nothing had to move"};
-    DecisionWatch watch(goal);
-    auto outcome = follow_decision(common, decision, watch);
+  return [goal](const Common& common, const control::v1::CommandReply& answer) -> std::expected<Outcome, Failure> {
+    if (answer.decision() == 0) return Outcome{true, "nothing had to move"};
+    DecisionWatch watch(goal, {answer.pools().begin(), answer.pools().end()});
+    auto outcome = poll_until(common, [&](const control::v1::StatusReply& status) -> Judgement {
+      if (const auto read = read_events(common, answer.decision(), watch); !read)
+        return Outcome{false, read.error().text};
+      watch.add(status);
+      return watch.outcome();
+    });
     if (!outcome || !outcome->succeeded || goal == DecisionWatch::Goal::served_here) return outcome;
     return poll_until(common, [&](const control::v1::StatusReply& status) {
       // A hapaird of the first release reports neither health nor the pool's state on the partner.
@@ -97,13 +94,12 @@ std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& ju
   control::v1::Request request;
   request.mutable_status();
   const SystemClock clock;
-  for (Instant moved_at = clock.now();; ::usleep(50'000)) {
+  for (ProgressWatch progress(clock.now());; ::usleep(50'000)) {
     const auto reply = asker(common, request);
     if (!reply) return std::unexpected(reply.error());
     if (const Judgement outcome = judge(reply->status()); outcome && is_final(reply->status(), *outcome))
       return *outcome;
-    if (anything_moves(reply->status())) moved_at = clock.now();
-    if (clock.now() - moved_at > kStandstill)
+    if (!progress.keep_waiting(clock.now(), reply->status()))
       return Outcome{false, "nothing is moving: " + summary_of(reply->status()) +
                                 ". For the reason, see hapair health and hapair events --both"};
   }

@@ -42,16 +42,17 @@ Exit run_operation(const Common& common, const std::string& action, const Operat
 }
 
 Exit operate(const Common& common, const std::string& action, const OperationOptions& options, const Judge& judge) {
-  const Wait wait = [&judge](const Common& same, std::uint64_t) { return poll_until(same, judge); };
+  const Wait wait = [&judge](const Common& same, const control::v1::CommandReply&) { return poll_until(same, judge); };
   return run_operation(common, action, options, wait);
 }
 
 Exit move_pool(const Common& common, const OperationOptions& options) {
-  const Wait wait = [&options](const Common& same, std::uint64_t decision) -> std::expected<Outcome, Failure> {
+  const Wait wait = [&options](const Common& same,
+                               const control::v1::CommandReply& answer) -> std::expected<Outcome, Failure> {
     const OptionalStatus status = optional_status(same);
     const bool here = status && status->node() == options.node;
     auto moved =
-        wait_for_move(here ? DecisionWatch::Goal::served_here : DecisionWatch::Goal::served_by_partner)(same, decision);
+        wait_for_move(here ? DecisionWatch::Goal::served_here : DecisionWatch::Goal::served_by_partner)(same, answer);
     if (!moved) return moved;
     if (!moved->succeeded)
       return Outcome{false,

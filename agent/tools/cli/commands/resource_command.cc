@@ -79,7 +79,9 @@ Exit restart_resource(const Common& common, const ResourceOptions& options) {
   if (!reply) return complain(common, reply.error());
   const std::uint64_t decision = reply->command().decision();
   if (remote) reply->mutable_command()->set_decision(0);  // `hapair why` on this node would not find it
-  const Wait wait = [&](const Common& same, std::uint64_t) { return wait_for_restart(same, decision, options, asker); };
+  const Wait wait = [&](const Common& same, const control::v1::CommandReply&) {
+    return wait_for_restart(same, decision, options, asker);
+  };
   return report_command(common, reply->command(), options.wait ? wait : Wait());
 }
 
@@ -93,7 +95,7 @@ Exit clean_up_resource(const Common& common, const ResourceOptions& options) {
     answer.mutable_reason()->append(
         "; " + (theirs ? theirs->command().reason() : "not on the partner: " + theirs.error().text));
   }
-  const Wait wait = [&options](const Common& same, std::uint64_t) {
+  const Wait wait = [&options](const Common& same, const control::v1::CommandReply&) {
     return poll_until(same, [&options](const StatusReply& status) {
       const control::v1::PoolStatus* pool = pool_named(status, options.pool());
       return pool != nullptr && pool->stopped() ? judge_stored(status, options.pool())

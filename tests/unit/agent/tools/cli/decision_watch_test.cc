@@ -8,6 +8,8 @@ namespace {
 control::v1::RecordEntry move(const char* pool, const char* to, const char* severity = "notice",
                               const char* text = "") {
   control::v1::RecordEntry entry;
+  static std::uint64_t number = 0;
+  entry.set_number(++number);
   entry.set_kind("pool-state");
   entry.set_pool(pool);
   entry.set_severity(severity);
@@ -64,6 +66,19 @@ TEST(ADecision, ThatLeftAPoolElsewhereSucceededAsAGiveback) {
   EXPECT_FALSE(watch.outcome());
   watch.add(move("pool-b", "elsewhere"));
   EXPECT_TRUE(watch.outcome()->succeeded);
+}
+
+TEST(DecisionWatch, FollowsAPoolThatStartsUnderAnotherDecision) {
+  DecisionWatch watch(DecisionWatch::Goal::served_here, {"pool-b"});
+  control::v1::StatusReply status;
+  control::v1::PoolStatus& pool = *status.add_pools();
+  pool.set_name("pool-b");
+  pool.set_state("acquiring");
+  watch.add(status);
+  EXPECT_FALSE(watch.outcome());
+  pool.set_state("serving");
+  watch.add(status);
+  EXPECT_TRUE(watch.outcome().value().succeeded);
 }
 
 }  // namespace
