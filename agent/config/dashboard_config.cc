@@ -98,8 +98,12 @@ bool is_loopback(const std::string& address) {
 std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const std::string& file) {
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
-  ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(document->root.get(), "", problems);
+  return read_dashboard_config(std::move(*document));
+}
+
+std::expected<DashboardConfig, ccm::ConfigProblems> read_dashboard_config(ccm::Document document) {
+  ccm::ConfigProblems& problems = document.problems;
+  ConfigObject root(document.root.get(), "", problems);
   DashboardConfig config;
   config.run_dir = root.text("run_dir");
   config.state_dir = root.text("state_dir");

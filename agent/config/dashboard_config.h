@@ -49,6 +49,7 @@ struct DashboardConfig {
 bool is_loopback(const std::string& address);
 
 std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const std::string& file);
+std::expected<DashboardConfig, ccm::ConfigProblems> read_dashboard_config(ccm::Document document);
 // Whether the text is a numeric IP address, without a zone.
 bool is_address(const std::string& text);
 

@@ -52,8 +52,12 @@ DrillConfig read_drills(ConfigObject& root) {
 std::expected<DrillConfig, ccm::ConfigProblems> load_drill_config(const std::string& file) {
   auto document = ccm::load_document(file);
   if (!document) return std::unexpected(document.error());
-  ccm::ConfigProblems& problems = document->problems;
-  ConfigObject root(document->root.get(), "", problems);
+  return read_drill_config(std::move(*document));
+}
+
+std::expected<DrillConfig, ccm::ConfigProblems> read_drill_config(ccm::Document document) {
+  ccm::ConfigProblems& problems = document.problems;
+  ConfigObject root(document.root.get(), "", problems);
   DrillConfig drills = read_drills(root);
   if (!problems.empty()) return std::unexpected(problems);
   return drills;

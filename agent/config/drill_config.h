@@ -43,5 +43,6 @@ std::vector<std::string> ssh_command(const std::string& partner);
 DrillConfig read_drills(ccm::ConfigObject& root);
 // Reads only the "drills" section of the file.
 std::expected<DrillConfig, ccm::ConfigProblems> load_drill_config(const std::string& file);
+std::expected<DrillConfig, ccm::ConfigProblems> read_drill_config(ccm::Document document);
 
 }  // namespace hapair::agent

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 #include <unistd.h>
+#include <set>
 
 #include <algorithm>
 #include <filesystem>
@@ -10,6 +11,7 @@
 #include "agent/base/os/secrets.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/fence_config.h"
+#include "agent/config/named_files.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/shell_quoted.h"
 
@@ -54,7 +56,15 @@ std::vector<Exposure> exposures_of(const AgentConfig& config) {
   const std::string backup = read_file(file + "~", ccm::kMaxConfigBytes).value_or("");
   check_mode(file + "~", has_passwords(nlohmann::json::parse(backup, nullptr, false, true)), found);
   check_mode(std::filesystem::path(file).parent_path(), false, found);
-  for (const std::string& path : password_files(config)) check_mode(path, true, found);
+  const std::vector<std::string> passwords = password_files(config);
+  for (const std::string& path : passwords) check_mode(path, true, found);
+  std::set<std::string> others;
+  for (const std::string& path : trusted_files(config))
+    others.insert({path, std::filesystem::path(path).parent_path()});
+  others.erase(std::filesystem::path(file).parent_path());
+  for (const std::string& path : others) {
+    if (std::ranges::count(passwords, path) == 0) check_mode(path, false, found);
+  }
   if (const auto dashboard = load_dashboard_config(file);
       dashboard && dashboard->actions && dashboard->users.empty() && !dashboard->operations)
     found.push_back({"every local account can stop pools through the dashboard",

@@ -7,7 +7,7 @@ hapair_library(hapair_agent_daemon UNITY HEADERS protobuf
   PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_address hapair_agent_alerts hapair_agent_config hapair_agent_control hapair_agent_core
                hapair_agent_corosync hapair_agent_drbd hapair_agent_events hapair_agent_fencing hapair_agent_health hapair_agent_holds
                hapair_agent_readiness hapair_agent_relay hapair_agent_mailbox hapair_agent_os
-               hapair_agent_pacemaker hapair_agent_reachability hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_base hapair_ccm_client
+               hapair_agent_pacemaker hapair_agent_reachability hapair_agent_resources hapair_agent_rules hapair_agent_state hapair_agent_storage hapair_ccm_base hapair_ccm_client
                hapair_ccm_config hapair_ccm_wire hapair_heartbeat hapair_proto)
 
 hapair_program(hapaird HEADERS protobuf SOURCES hapaird.cc LINKS hapair_ccm_version hapair_agent_daemon hapair_agent_readiness hapair_arguments nlohmann_json::nlohmann_json)

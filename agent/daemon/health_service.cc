@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "agent/base/os/printable.h"
 #include "agent/core/model/event_kinds.h"
 #include "agent/daemon/service_summary.h"
 #include "agent/health/health.h"
@@ -63,7 +64,15 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
     copy.set_pool(pool.name());
     copy.set_bytes(pool.replication().size_bytes());
   }
-  checks_.compare_accounts(report, reports_.partner_report(now));
+  for (const ServedStorage::SharedDisk& disk : sources_.pools.storage().served().shared_disks) {
+    const control::v1::PoolStatus& pool = status.pools(static_cast<int>(disk.pool));
+    if (disk.identity.empty() || pool.state() != PoolState::serving) continue;
+    control::v1::PoolDisk& entry = *report.add_disks();
+    entry.set_pool(pool.name());
+    entry.set_path(disk.path);
+    entry.set_identity(printable_line(disk.identity));
+  }
+  checks_.compare_reports(report, reports_.partner_report(now));
   const std::optional<PartnerView>& partner = sources_.engine.partner();
   if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)
     reports_.offer(now, report);
@@ -83,6 +92,9 @@ LocalFacts HealthService::local_facts() const {
   for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
     facts.volatile_caches.push_back(cache.text);
+  for (const auto& [resource, text] : sources_.pools.storage().served().outside)
+    facts.outside_storage.emplace_back(sources_.config.pools[resource.pool].name.text(), text);
+  facts.config_problems = sources_.pools.storage().other_problems();
   return facts;
 }
 

@@ -94,7 +94,7 @@ void NodeChecks::on_conflicts(std::vector<AddressConflict> conflicts) {
   conflicts_ = std::move(conflicts);
 }
 
-void NodeChecks::compare_accounts(control::v1::NodeReport& own, const control::v1::NodeReport& partners) {
+void NodeChecks::compare_reports(control::v1::NodeReport& own, const control::v1::NodeReport& partners) {
   constexpr int kMostAccounts = 500;  // so that the report fits into one frame
   for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
     const PoolConfig& pool = config_.pools[i];
@@ -111,6 +111,9 @@ void NodeChecks::compare_accounts(control::v1::NodeReport& own, const control::v
     for (const control::v1::PoolAccount& account : partners.accounts()) {
       if (account.pool() == pool.name.view())
         needs.push_back({Need::Kind::account, account.name(), std::to_string(account.id())});
+    }
+    for (const control::v1::PoolDisk& disk : partners.disks()) {
+      if (disk.pool() == pool.name.view()) needs.push_back({Need::Kind::same_disk, disk.path(), disk.identity()});
     }
     readiness_.set_reported_needs(i, std::move(needs));
   }

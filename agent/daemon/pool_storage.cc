@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/config_hash.h"
+#include "ccm/base/escape.h"
 
 namespace hapair::agent {
 namespace {
@@ -36,6 +37,18 @@ Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver) {
   return locations;
 }
 
+// Conflicts and storage outside a pool have findings of their own.
+std::vector<std::string> problems_beside_storage(const RuleFindings& rules) {
+  std::set<std::string> reported;
+  for (const Conflict& conflict : rules.conflicts) reported.insert(escaped(conflict.text));
+  for (const auto& [resource, text] : rules.storage.outside) reported.insert(escaped(text));
+  std::vector<std::string> problems;
+  for (const std::string& problem : rules.found.problems) {
+    if (!reported.contains(sentence_of(problem))) problems.push_back(sentence_of(problem));
+  }
+  return problems;
+}
+
 }  // namespace
 
 PoolStorage::PoolStorage(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
@@ -61,6 +74,8 @@ void PoolStorage::resources_replaced() {
   for (const PoolConfig& pool : config_.pools) records_.prune(pool);
   review_.reset();  // its results would refer to the old resources
   awaits_review_ = false;
+  served_ = {};
+  other_problems_.clear();
   Resolver resolver(usages_in(config_.pools), survey_.reports().members);
   guard_.refresh(clock_.now(), resolver);
   caches_ = find_volatile_caches(config_.pools, survey_.reports());
@@ -84,14 +99,17 @@ void PoolStorage::review_in_background() {
   awaits_review_ = true;
   review_.emplace(
       loop_,
-      [pair = config_.pair, pools = config_.pools, reports = survey_.reports()](const std::stop_token&) {
+      [config = config_, reports = survey_.reports()](const std::stop_token&) {
         constexpr Duration kUntilReplaced = std::chrono::hours(24);
         return BackgroundPoll<Review>::Round{
-            {find_conflicts(pair, pools, reports.members), find_volatile_caches(pools, reports)}, kUntilReplaced};
+            {check_rules(config, {.members = reports.members}), find_volatile_caches(config.pools, reports)},
+            kUntilReplaced};
       },
       [this, began = clock_.now()](Review review) {
         awaits_review_ = false;
-        guard_.take(began, std::move(review.conflicts));
+        other_problems_ = problems_beside_storage(review.rules);
+        served_ = std::move(review.rules.storage);
+        guard_.take(began, std::move(review.rules.conflicts));
         caches_ = std::move(review.caches);
         log_findings();
       });
@@ -99,6 +117,7 @@ void PoolStorage::review_in_background() {
 
 void PoolStorage::log_findings() {
   for (const Conflict& conflict : conflicts()) log_once(Severity::error, "storage-conflict", conflict.text);
+  for (const auto& [resource, text] : served_.outside) log_once(Severity::error, "storage-outside-pool", text);
   for (const VolatileCache& cache : caches_) log_once(Severity::warning, "volatile-cache", cache.text);
 }
 
@@ -173,8 +192,15 @@ void PoolStorage::after_action(ResourceId id, ResourceAction action, const Actio
   records_.add(pool.name, pool.resources[id.resource], resolver);
 }
 
-std::vector<Conflict> PoolStorage::conflicts_in(const AgentConfig& next) const {
-  return find_conflicts(next.pair, next.pools, survey_.reports().members);
+// A problem that the pair has already must not block another repair. A conflict must, because a reload acts on it.
+std::vector<std::string> PoolStorage::problems_in(const AgentConfig& next) const {
+  const RuleOptions options{.members = survey_.reports().members};
+  const RuleFindings rules = check_rules(next, options);
+  std::vector<std::string> problems;
+  problems.reserve(rules.conflicts.size());
+  for (const Conflict& conflict : rules.conflicts) problems.push_back(conflict.text);
+  if (!problems.empty() || rules.found.problems.empty()) return problems;
+  return new_problems(check_rules(config_, options).found.problems, rules.found.problems);
 }
 
 std::vector<ChangePools::Move> PoolStorage::moves_in(const AgentConfig& next) const {

@@ -16,6 +16,7 @@
 #include "agent/daemon/conflict_guard.h"
 #include "agent/daemon/log_event.h"
 #include "agent/daemon/usage_records.h"
+#include "agent/rules/config_rules.h"
 #include "agent/storage/storage_checker.h"
 #include "agent/storage/storage_survey.h"
 #include "agent/types/pool_usages.h"
@@ -47,18 +48,21 @@ class PoolStorage {
   [[nodiscard]] ParameterList corrections(ResourceId id, ResourceAction action);
   void after_action(ResourceId id, ResourceAction action, const ActionResult& result);
 
-  // For a reload: the conflicts in the new configuration, and the storage that it moves between pools.
-  [[nodiscard]] std::vector<Conflict> conflicts_in(const AgentConfig& next) const;
+  // For a reload: the problems that only the new configuration has, and the storage that it moves between pools.
+  [[nodiscard]] std::vector<std::string> problems_in(const AgentConfig& next) const;
   [[nodiscard]] std::vector<ChangePools::Move> moves_in(const AgentConfig& next) const;
 
   // True if no query of LVM or ZFS is under way, and their answers have been reviewed.
   [[nodiscard]] bool surveyed() const { return survey_.idle() && !awaits_review_; }
   [[nodiscard]] const std::vector<Conflict>& conflicts() const { return guard_.conflicts(); }
   [[nodiscard]] const std::vector<VolatileCache>& volatile_caches() const { return caches_; }
+  [[nodiscard]] const ServedStorage& served() const { return served_; }
+  // What else `hapair check` would refuse in the active configuration.
+  [[nodiscard]] const std::vector<std::string>& other_problems() const { return other_problems_; }
 
  private:
   struct Review {
-    std::vector<Conflict> conflicts;
+    RuleFindings rules;
     std::vector<VolatileCache> caches;
   };
 
@@ -76,6 +80,8 @@ class PoolStorage {
   StorageSurvey survey_;
   ConflictGuard guard_;
   std::vector<VolatileCache> caches_;
+  ServedStorage served_;
+  std::vector<std::string> other_problems_;
   Instant surveyed_at_;
   std::set<std::string> reported_;
   bool awaits_review_ = false;

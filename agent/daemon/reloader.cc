@@ -9,7 +9,8 @@
 #include "agent/core/messages/reload_again.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/reload_plan.h"
-#include "agent/types/resource_type.h"
+#include "agent/rules/change_rules.h"
+#include "agent/rules/disk_record.h"
 #include "ccm/base/join.h"
 #include "ccm/config/accepted_config.h"
 #include "ccm/config/early_boot_note.h"
@@ -55,6 +56,7 @@ Reloader::Reloader(sd_event* loop, const Clock& clock, AgentConfig& config, Pool
 
 void Reloader::start(const StartNotes& notes) {
   save(config_);
+  record_disks_in_background();
   const ccm::AcceptedConfig marker = reload_marker(config_);
   const bool interrupted = marker.exists() && notes.previous_pools;
   marker.remove();
@@ -80,11 +82,10 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   }
   ConfigChange change = change_between(config_, *next);
   if (!change.by_restart.empty()) return std::unexpected(some_of(change.by_restart));
-  if (const Lines widened = widened_access(config_.pools, next->pools); !widened.empty())
-    return std::unexpected(some_of(widened));
-  std::vector<std::string> conflicts;
-  for (const Conflict& conflict : pools_.storage().conflicts_in(*next)) conflicts.push_back(conflict.text);
-  if (!conflicts.empty()) return std::unexpected(some_of(conflicts, " (hapair check)"));
+  ChangeFindings found = check_change(config_, *next);
+  if (!found.problems.empty()) return std::unexpected(some_of(found.problems));
+  if (const auto problems = pools_.storage().problems_in(*next); !problems.empty())
+    return std::unexpected(some_of(problems, " (hapair check)"));
   if (hooks_.turns_fixed() && shifts_turns(config_, *next)) {
     return std::unexpected(
         fmt::format("this change would shift the turns to fence, so both nodes could lose power. Leave the pools and "
@@ -93,7 +94,7 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   }
   std::vector<std::string> steps = reload_steps(config_, *next);
   const bool restarts = needs_new_engine(config_, *next);
-  return Pending{std::move(*next), std::move(change), by, std::move(steps), restarts};
+  return Pending{std::move(*next), std::move(change), by, std::move(steps), std::move(found.notes), restarts};
 }
 
 CommandReply Reloader::plan() const {
@@ -105,6 +106,7 @@ CommandReply Reloader::plan() const {
   for (const std::string& key : pending->change.at_once) {
     if (pending->steps.empty() || !key.starts_with("pools")) text += "apply " + key + "\n";
   }
+  for (const std::string& note : pending->notes) text += note + "\n";
   return {.accepted = true, .text = text};
 }
 
@@ -118,7 +120,7 @@ CommandReply Reloader::reload(const std::string& by) {
   refused_.clear();
   if (pending->steps.empty()) return apply(std::move(*pending));
   pending_ = std::move(*pending);
-  const std::string steps = some_of(pending_->steps);
+  const std::string steps = some_of(pending_->steps) + (pending_->notes.empty() ? "" : ". " + some_of(pending_->notes));
   log(Severity::notice, "reloading", fmt::format("{} began a reload of {}: {}", by, config_.source.file(), steps), by);
   // If saving fails, the next hapaird resumes an interrupted reload.
   std::ignore = reload_marker(config_).save(*config_.document);
@@ -175,6 +177,7 @@ CommandReply Reloader::apply(Pending pending) {
   if (pending.change.at_once.empty())
     return {.accepted = true, .text = "nothing has changed in " + config_.source.file()};
   save(config_);
+  if (!pending.steps.empty()) record_disks_in_background();
   const std::string changed = some_of(pending.steps.empty() ? pending.change.at_once : pending.steps);
   log(Severity::notice, "reloaded",
       fmt::format("{} reloaded {}; changed: {}", pending.by, config_.source.file(), changed), pending.by);
@@ -207,6 +210,22 @@ void Reloader::save(const AgentConfig& config) const {
   const auto saved = ccm::AcceptedConfig("hapaird", config.source.file(), config.pair.run_dir).save(*config.document);
   if (!saved)
     log(Severity::warning, "config-not-saved", "cannot save the configuration for a restart: " + saved.error());
+}
+
+void Reloader::record_disks_in_background() {
+  constexpr Duration kRetryPause = std::chrono::seconds(30);
+  constexpr Duration kUntilReplaced = std::chrono::hours(24);
+  recording_.emplace(
+      loop_,
+      [config = config_, kRetryPause, kUntilReplaced](const std::stop_token&) {
+        const auto recorded = record_disks(config);
+        return BackgroundPoll<std::string>::Round{recorded ? "" : recorded.error(),
+                                                  recorded ? kUntilReplaced : kRetryPause};
+      },
+      [this, logged = false](const std::string& problem) mutable {
+        if (!problem.empty() && !std::exchange(logged, true))
+          log(Severity::warning, "config-not-saved", "cannot record the numbers of the offered disks: " + problem);
+      });
 }
 
 void Reloader::describe(control::v1::ConfigurationStatus& status) const {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/base/os/background_poll.h"
 #include "agent/base/os/event_source.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/reload_rules.h"
@@ -52,6 +53,7 @@ class Reloader {
     ConfigChange change;
     std::string by;
     std::vector<std::string> steps;
+    std::vector<std::string> notes;
     bool restarts = false;
     bool swapped = false;
     std::optional<std::string> outcome{};  // set when the engine has finished: its error, or empty
@@ -63,6 +65,7 @@ class Reloader {
   CommandReply refuse(const std::string& by, const std::string& why, bool changed = false);
   void log(Severity severity, const std::string& kind, const std::string& text, const std::string& by = {}) const;
   void save(const AgentConfig& config) const;
+  void record_disks_in_background();
 
   sd_event* loop_;
   const Clock& clock_;
@@ -78,6 +81,7 @@ class Reloader {
   std::string refused_;
   bool partly_applied_ = false;
   std::int64_t refused_wall_us_ = 0;
+  std::optional<BackgroundPoll<std::string>> recording_;
 };
 
 }  // namespace hapair::agent

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 #include "agent/config/exposure.h"
 #include "agent/core/model/model.h"
@@ -44,6 +45,8 @@ struct LocalFacts {
   std::vector<TakenAddress> taken_addresses{};
   std::vector<Exposure> exposures{};
   std::vector<PoolSpace> spaces{};
+  std::vector<std::pair<std::string, std::string>> outside_storage{};  // a pool, and what does not move with it
+  std::vector<std::string> config_problems{};                          // others of the active configuration
 };
 
 struct HealthFacts {

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
+#include "agent/config/named_files.h"
 #include "agent/config/reload_rules.h"
 #include "ccm/config/early_boot_note.h"
 
@@ -24,6 +25,9 @@ void FileWatch::look(const AgentConfig& active) {
       signature_of(file) + signature_of(active.pair.key_file) + signature_of(file.substr(0, file.rfind('/')), false);
   signature += signature_of(file + "~");
   for (const std::string& path : password_files(active)) signature += signature_of(path);
+  if (compared_with_ != active.document) trusted_ = trusted_files(active);
+  for (const std::string& path : trusted_)
+    signature += signature_of(path, false) + signature_of(path.substr(0, path.rfind('/')), false);
   if (signature == signature_ && compared_with_ == active.document) return;
   signature_ = signature;
   compared_with_ = active.document;

@@ -316,6 +316,10 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     check_own_resources(status, pool, details, extras);
     ++i;
   }
+  for (const auto& [pool, text] : facts.outside_storage | std::views::take(kMostOfOneKind))
+    extras.endanger({"storage", "", fmt::format("{}: {}", pool, text), run_on(node, "hapair check"), pool});
+  for (const std::string& text : facts.config_problems | std::views::take(kMostOfOneKind))
+    extras.warn({"configuration", "", "the active configuration has a problem: " + text, run_on(node, "hapair check")});
   check_own_network(status, facts, extras);
   check_own_mailbox(status, facts, extras);
   const std::string place = "on " + node + ", ";

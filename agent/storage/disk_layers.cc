@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
 #include "agent/base/os/folders.h"
 
 namespace hapair::agent {
@@ -45,6 +46,35 @@ bool is_zfs_filler(const BlockDevice& partition) {
   const bool ninth = partition.attribute("partition") == "9" || partition.attribute("dm/uuid").starts_with("part9-");
   const std::string sectors = partition.attribute("size");
   return ninth && (sectors == "16384" || sectors == "131072");  // 16384 blocks of 512 or 4096 bytes
+}
+
+std::string shared_identity(const BlockDevice& device) {
+  const std::string map = device.attribute("dm/uuid");
+  if (const std::optional<BlockDevice> disk = partitioned_disk(device)) {
+    const std::string whole = shared_identity(*disk);
+    const std::string part = map.empty() ? "part" + device.attribute("partition") : map.substr(0, map.find('-'));
+    return whole.empty() ? "" : whole + "-" + part;
+  }
+  if (const std::vector<BlockDevice> paths = device.members(); map.starts_with("mpath-") && !paths.empty())
+    return shared_identity(paths.front());
+  constexpr std::array<std::pair<const char*, const char*>, 6> kSources{{{"volume", "dm/uuid"},
+                                                                         {"array", "md/uuid"},
+                                                                         {"wwid", "wwid"},
+                                                                         {"wwid", "device/wwid"},
+                                                                         {"serial", "serial"},
+                                                                         {"file", "loop/backing_file"}}};
+  for (const auto& [kind, attribute] : kSources) {
+    std::string value = device.attribute(attribute);
+    // An emulator derives a T10 name from the settings of each machine.
+    if (value.empty() || value.starts_with("t10.") || (value == map && !map.starts_with("LVM-"))) continue;
+    std::ranges::replace(value, ':', '_');
+    return kind + ("=" + value);
+  }
+  return {};
+}
+
+bool are_other_disks(const std::string& one, const std::string& other) {
+  return !one.empty() && one != other && other.starts_with(one.substr(0, one.find('=') + 1));
 }
 
 std::string lasting_name(const BlockDevice& disk) {

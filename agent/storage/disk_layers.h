@@ -20,6 +20,11 @@ std::optional<BlockDevice> partitioned_disk(const BlockDevice& device);
 std::vector<BlockDevice> partitions_of(const BlockDevice& disk);
 // The small, unused partition that ZFS adds to a whole disk.
 bool is_zfs_filler(const BlockDevice& partition);
+// What every node that sees this device knows it by, as "KIND=VALUE" without a colon. Empty if it has nothing like
+// that.
+std::string shared_identity(const BlockDevice& device);
+// True only if the two identities are of one kind, and differ.
+bool are_other_disks(const std::string& one, const std::string& other);
 // A name in /dev/disk/by-id, which no other disk gets after this one is removed. Falls back to display_name().
 std::string lasting_name(const BlockDevice& disk);
 

@@ -1,13 +1,13 @@
 # What hapaird knows about the types. The file with the registry is compiled alone, so that a test can extend it.
 hapair_library(hapair_agent_types UNITY
   ALONE resource_type.cc
-  SOURCES needs.cc pool_usages.cc resource_type.cc type_name.cc
+  SOURCES access_change.cc needs.cc pool_usages.cc resource_type.cc served_storage.cc type_name.cc
           address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
           lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
           reservation/reservation_type.cc smb/smb_type.cc zfs/zfs_type.cc
   PUBLIC_LINKS fmt::fmt hapair_agent_block hapair_agent_core hapair_agent_files hapair_agent_os hapair_agent_storage hapair_ccm_config)
 
-# What only hapair needs.
+# The checks, and what only hapair needs.
 hapair_library(hapair_agent_type_setup FRONT_END UNITY
   ALONE setup/type_setup.cc
   SOURCES setup/growth.cc setup/new_storage.cc setup/plan_text.cc setup/preparation.cc setup/recipe.cc setup/share_list.cc
@@ -21,7 +21,7 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
   SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
-          nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
+          nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)

@@ -9,8 +9,9 @@
 namespace hapair::agent {
 namespace {
 
-constexpr std::array<std::string_view, 12> kNeedKinds{"program", "module", "system-id",      "file", "route", "port",
-                                                      "account", "disk",   "redundant-disk", "lvm",  "zfs",   "md"};
+constexpr std::array<std::string_view, 13> kNeedKinds{"program", "module",  "system-id", "file", "route",
+                                                      "port",    "account", "same-disk", "disk", "redundant-disk",
+                                                      "lvm",     "zfs",     "md"};
 
 bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource) {
   std::set<std::size_t> seen;

@@ -20,6 +20,7 @@ struct Need {
     route,      // `name` is "CLIENT_NETWORK SERVICE_ADDRESS"
     port,       // a TCP port that no other server may have on all addresses; `detail` is "6" for IPv6
     account,    // a user, whose ID must be `detail`
+    same_disk,  // `name` must lead to the disk that the partner serves, whose identity is `detail`
     disk,
     redundant_disk,  // `detail` is how many of these may be missing
     volume_group,    // `detail` is "partial" if it may be activated with a missing disk, and "degraded" if only

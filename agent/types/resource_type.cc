@@ -38,6 +38,15 @@ void ResourceType::drop_live_parameters(ResourceConfig& resource) const {
                 [this](const auto& each) { return std::ranges::count(traits.live_parameters, each.first) > 0; });
 }
 
+Usages ResourceType::provided_storage(const ResourceConfig& resource) const {
+  using Kind = Usage::Kind;
+  Usages provided = usages(resource);
+  std::erase_if(provided, [](const Usage& usage) {
+    return usage.name.empty() || usage.kind < Kind::reserved_disk || usage.kind > Kind::md_array;
+  });
+  return provided;
+}
+
 ActionResult after_kernel_check(ActionResult done, const ProcessResult& check, const std::string& reason) {
   done.took += check.took;
   if (check.end != ProcessResult::End::exited || check.code == 0) return done;
@@ -60,35 +69,6 @@ const ResourceType& type_of(const ResourceConfig& resource) {
 ResourceConfig without_live_parameters(ResourceConfig resource) {
   if (resource.provider != "heartbeat") type_of(resource).drop_live_parameters(resource);  // Debian's need a restart
   return resource;
-}
-
-Lines widened_access(const PoolList& active, const PoolList& next) {
-  Lines refusals;
-  for (const PoolConfig& pool : next) {
-    const auto old_pool = std::ranges::find(active, pool.name, &PoolConfig::name);
-    if (old_pool == active.end()) continue;
-    const auto clients_of = [](const ResourceConfig& resource) {
-      std::string list = resource.parameter(type_of(resource).traits.access_parameter);
-      std::ranges::replace(list, ',', ' ');
-      return std::string(trimmed(list));
-    };
-    for (const ResourceConfig& resource : pool.resources) {
-      const TypeTraits& traits = type_of(resource).traits;
-      const auto was_limited = [&](const ResourceConfig& old) {
-        const std::string clients = clients_of(old);
-        return type_of(old).traits.service == traits.service && !clients.empty() && clients != "*";
-      };
-      if (traits.access_parameter.empty() || !clients_of(resource).empty() ||
-          std::ranges::none_of(old_pool->resources, was_limited))
-        continue;
-      refusals.push_back(fmt::format("{}/{}: without {}, every host would have access; {}", pool.name.view(),
-                                     resource.name, traits.access_parameter,
-                                     resource.provider != "hapair" ? "keep one, or remove the pool first"
-                                     : traits.serves_blocks        ? R"(write "none" for no host, or "*" for all)"
-                                                                   : R"(keep one, or write "*" for all)"));
-    }
-  }
-  return refusals;
 }
 
 const TypeTraits& service_of(const PoolConfig& pool) {

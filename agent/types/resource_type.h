@@ -1,5 +1,5 @@
 // What hapaird knows about a type of resource. The questions that safety depends on have no default, so a new type
-// must answer them. What only `hapair` needs is in setup/type_setup.h.
+// must answer them. The checks and what only `hapair` needs are in setup/type_setup.h.
 #pragma once
 
 #include <optional>
@@ -11,6 +11,7 @@
 #include "agent/base/os/process.h"
 #include "agent/storage/usage.h"
 #include "agent/storage/write_caches.h"
+#include "agent/types/access_list.h"
 #include "agent/types/needs.h"
 #include "agent/types/pool_config.h"
 #include "ccm/config/document.h"
@@ -33,6 +34,16 @@ struct TypeTraits {
   bool creates_storage = true;           // later resources may use disks that exist only while it runs
   bool validates = false;  // its action validate-all changes nothing, and works while the pool is elsewhere
   bool node_wide = false;  // it controls a service of the whole node, so only one pool may have it
+};
+
+// A LUN or namespace, as its clients know it.
+struct OfferedDisk {
+  std::string target;
+  std::uint32_t number = 0;
+  std::string identity;
+  std::string device;
+  bool identity_given = false;  // otherwise it is derived from the number, and says nothing about the device
+  bool removed = false;         // the configuration only keeps its number from being used again
 };
 
 class ResourceType {
@@ -72,6 +83,12 @@ class ResourceType {
   [[nodiscard]] virtual KernelCheck kernel_check(const ResourceConfig&) const { return {}; }
   // A line for each export, share, LUN or namespace.
   [[nodiscard]] virtual Lines exports(const ResourceConfig&) const { return {}; }
+  [[nodiscard]] virtual AccessList access(const ResourceConfig&) const { return {}; }
+  [[nodiscard]] virtual std::vector<OfferedDisk> offered_disks(const ResourceConfig&) const { return {}; }
+  // The devices and directories that clients write to. They must move with the pool.
+  [[nodiscard]] virtual Usages served_storage(const ResourceConfig&) const { return {}; }
+  // The devices, volume groups, ZFS pools and mounts that it makes available where the pool runs.
+  [[nodiscard]] virtual Usages provided_storage(const ResourceConfig& resource) const;
   // Whether its clients have no TCP connections, by which hapair counts them.
   [[nodiscard]] virtual bool hides_clients(const ResourceConfig&) const { return false; }
 
@@ -109,8 +126,6 @@ const ResourceType& type_of(const ResourceConfig& resource);
 // Like type_of(), but another provider's agent counts as the one that has its name. For cautious answers only.
 const ResourceType& namesake_of(const ResourceConfig& resource);
 ResourceConfig without_live_parameters(ResourceConfig resource);
-// For each list of clients that `next` empties, why that is refused. Revoking the last client must not admit everyone.
-Lines widened_access(const PoolList& active, const PoolList& next);
 // The traits of the first resource that offers a service. Their `service` is empty if there is none.
 const TypeTraits& service_of(const PoolConfig& pool);
 

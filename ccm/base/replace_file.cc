@@ -36,7 +36,8 @@ std::expected<void, std::string> replace_entry(const std::string& path, std::str
     return std::unexpected(why);
   }
   if (!durable) return {};
-  const Fd folder(::open(target.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const Fd folder(
+      ::open(target.has_parent_path() ? target.parent_path().c_str() : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!folder.valid() || ::fsync(folder.get()) != 0) return std::unexpected(errno_text("cannot flush " + path));
   return {};
 }

@@ -104,9 +104,13 @@ class Agents(Check):
         def export(pool, directory, fsid):
             parameters = {"clientspec": "*", "directory": directory, "fsid": fsid}
             return self.with_resource({"type": "ocf:heartbeat:exportfs", "parameters": parameters}, pool)
-        self.check(0, export("tank", "/srv/a /srv/b", 1), export("other", "/srv/c", 3))
-        self.assertIn("/srv/b and /srv/c both have fsid 2",
-                      self.check(EX_CONFIG, export("tank", "/srv/a /srv/b", 1), export("other", "/srv/c", 2)))
+        mount = {"name": "fs", "type": "ocf:heartbeat:Filesystem",
+                 "parameters": {"device": "/dev/disk/by-id/other", "directory": "/srv/other", "fstype": "xfs"}}
+        mounted = ('"beta", "resources": [', f'"beta", "resources": [{json.dumps(mount)}, ')
+        first = export("tank", "/srv/tank/a /srv/tank/b", 1)
+        self.check(0, first, export("other", "/srv/other", 3), mounted)
+        self.assertIn("/srv/tank/b and /srv/other both have fsid 2",
+                      self.check(EX_CONFIG, first, export("other", "/srv/other", 2), mounted))
 
     def test_the_built_in_address(self):
         def address(code, **parameters):

@@ -101,7 +101,7 @@ class AsTyped(Start):
 
     def test_nfs_options_must_say_whether_clients_may_write(self):
         _, text = self.written(pool="directory=/srv/p,service=nfs,ip=192.0.2.10/24")
-        file = self.files.write("edited.json", text.replace('"clients":', '"options": "no_root_squash", "clients":'))
+        file = self.files.write("edited.json", re.sub(r'"options": "rw[^"]*"', '"options": "no_root_squash"', text))
         self.assertIn("add rw or ro", self.files.run("check", file).stderr)
 
     def test_an_empty_time_limit_is_not_taken_for_none(self):
@@ -161,7 +161,7 @@ class Replicated(Start):
                 ("drbd=/dev/sdb", ("--fence", "--partner-fence"), "need a fence device that switches power"),
                 ("drbd=r0", (), "also give its device"),
                 ("drbd=/dev/sdb,device=/dev/sdc", (), "remove device="),
-                ("drbd=/dev/sdb,lvm=vg/lv,lun=/dev/sdc", (), "would not be replicated"),
+                ("drbd=/dev/sdb,lvm=vg/lv,lun=/dev/sdc", (), "is not replicated"),
                 ("drbd=alpha=/dev/sdb", (), "NODE=PATH for both nodes"),
                 ("drbd=/dev/sd;b", (), "a path below /dev")):
             with self.subTest(storage):

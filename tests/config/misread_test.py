@@ -2,6 +2,8 @@
 
 usage: misread_test.py BUILD_FOLDER"""
 
+import json
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -37,13 +39,22 @@ class Misread(recipes_test.WithAgents):
                 (f"{FILES},ip=192.0.2.10/24,service=smb,clients=10.1.0.0/24 ro", EX_CONFIG, "docs(ro)"),
                 *((f"{FILES},ip=192.0.2.10/24,service={service},clients=10.1.0.0/24 EXCEPT 10.1.0.3", EX_CONFIG,
                    "excludes nobody") for service in ("nfs", "smb")),
+                (f"{FILES};ip=192.0.2.10/24", USAGE, "by commas"),
+                *((f"{FILES},ip=192.0.2.10/24,service=smb,share={share}", EX_CONFIG, text) for share, text in (
+                    ("forms(writer=bob)", "ro,writer=bob"), ("forms:ro", "docs(ro)"), ("forms read only", "docs(ro)"),
+                    ("forms(user=alice bob)", "user=alice,user=bob"))),
+                (f"{FILES},ip=192.0.2.10/24,service=smb,share=B\udcfcro", USAGE, "not UTF-8"),
+                (f"{FILES},ip=192.0.2.10/24,service=nfs,export=/srv/p/my files 10.1.0.5(rw)", EX_CONFIG, "in quotes"),
+                (f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24 10.1.0.9/24(ro)", EX_CONFIG,
+                 "same network"),
                 (f"{FILES},ip=192.0.2.10/32,service=nfs", USAGE, "give clients="),
                 (f"{FILES},ip=192.0.2.10/2,service=nfs", USAGE, "192.0.0.0/2"),
                 (f"{FILES},ip=127.0.0.9/8", EX_CONFIG, "loopback"),
                 (f"{FILES},ip=224.0.0.1/24", EX_CONFIG, "multicast"),
                 (f"{FILES},ip=ff02::1/64", EX_CONFIG, "multicast"),
                 *((f"device=/dev/sdx,directory={folder}", EX_CONFIG, "the system needs")
-                  for folder in ("/var/lib/hapair", "/run/hapair/", "/usr/lib", "/var/log", self.file.parent))):
+                  for folder in ("/var/lib/hapair", "/run/hapair/", "/usr/lib", "/var/log", self.file.parent,
+                                 "/etc/lvm", "/var/lib/drbd", "/usr/lib/modules/x", "/var/lib/samba/private"))):
             with self.subTest(pool=pool):
                 self.assertIn(text, self.said(pool, code))
 
@@ -60,15 +71,54 @@ class Misread(recipes_test.WithAgents):
         self.assertIn("an empty list admits every host", self.files.run("check", self.file).stderr)
 
     def test_fence_options_that_cannot_work(self):
-        for address in ("https://127.0.0.12/", "127.0.0.12/24"):
+        for address in ("https://127.0.0.12/", "127.0.0.12/24", "127.0.0.12:623", "[::1]:623"):
             self.assertIn("only the address", self.said(FILES, EX_CONFIG, f"ip={address} password=p"))
         for content in (b"", b"\n", "secret".encode("utf-16"), "secret".encode("utf-8-sig")):
             fence = f"ip=127.0.0.12 password_file={self.secret_file(content)}"
             self.assertIn("in its first line", self.said(FILES, EX_CONFIG, fence))
 
+    def test_a_program_or_setting_that_others_can_change_is_named(self):
+        script, include = (Path(self.files.write(f"open/{name}", "#!/bin/sh\n")) for name in ("script", "include"))
+        self.said(f"{FILES},ip=192.0.2.10/24,service=smb", 0)
+        text = self.file.read_text()
+        for old, new, path in (
+                ('"pools":', f'"alerts": [{{"path": "{script}"}}], "pools":', script),
+                ('"type": "ipmi",', '"agent": "/bin/true",', None),
+                ('"password": "p"', f'"password_script": "{script} bmc"', script),
+                ('"shares":', f'"include": "{include}", "shares":', include)):
+            self.assertIn(old, text)
+            if path is None:
+                text = text.replace(old, new)
+                continue
+            self.file.write_text(text.replace(old, new))
+            for mode in (0o755, 0o757):
+                path.chmod(mode)
+                warnings = json.loads(self.files.run("check", "--json", self.file).stdout)["warnings"]
+                self.assertEqual(any(f"other accounts can change {path}" in each for each in warnings), mode == 0o757)
+
+    def test_other_storage_under_an_old_name_gets_a_new_identity(self):
+        for service, keys in (("iscsi", ""), ("nvme", ""), ("nfs", ",directory=/srv/p,export=/srv/p/x *(rw)")):
+            def identities(storage, service=service, keys=keys):
+                said = self.said(f"{storage},ip=192.0.2.10/24,service={service}{keys}", 0)
+                return set(re.findall(r"(?:serial|uuid|fsid)=([\w-]+)", self.file.read_text())), said
+            for one, other in (("device=/dev/sdx", "device=/dev/sdy"), ("lvm=vg0/a", "lvm=vg0/b"),
+                               ("drbd=/dev/sdx", "drbd=/dev/sdy")):
+                with self.subTest(service=service, storage=one):
+                    first, _ = identities(one)
+                    self.assertEqual(identities(one)[0], first)
+                    second, said = identities(other)
+                    self.assertIn("gets a new identity", said)
+                    self.file.unlink()
+                    self.assertEqual(len(first | second | identities(one)[0]), 3 * (2 if keys else 1))
+
     def test_chap_files(self):
         quoted = self.secret_file(b'user "a-long-random-secret"')
         self.assertIn("has quotes", self.said(f"{ISCSI},chap_file={quoted}", EX_CONFIG))
+        for content, text in (("\u201cuser\u201d \u201ca-long-random-secret\u201d", "has quotes"),
+                              ("user: a-long-random-secret", "has a separator"),
+                              ("username=u password=a-long-random-secret", "has labels"),
+                              ("username a-very-long-name\npassword a-long-random-secret", "has labels")):
+            self.assertIn(text, self.said(f"{ISCSI},chap_file={self.secret_file(content.encode())}", EX_CONFIG))
         marked = self.secret_file("# The first line is a comment\nuser a-long-random-secret".encode("utf-8-sig"))
         self.assertIn("with CHAP", self.said(f"{ISCSI},chap_file={marked}", 0))
 

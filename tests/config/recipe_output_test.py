@@ -4,6 +4,7 @@ usage: recipe_output_test.py BUILD_FOLDER"""
 
 import json
 import os
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -38,8 +39,17 @@ def own_storage(storage, number):
     return storage
 
 
+def with_old_serial(pool, golden):
+    """A new pool's identity is random. With the one in the golden file, the rest must be as in earlier releases."""
+    if "serial=" in pool or not re.search("service=(nfs|iscsi|nvme)", pool):
+        return pool
+    return pool + ",serial=" + ("1" if "service=nfs" in pool else
+                                re.search(r"(?:serial|uuid)=([\w-]+)", json.dumps(golden))[1])
+
+
 class RecipeOutput(recipes_test.WithAgents):
     def compare(self, name, pools):
+        pools = list(map(with_old_serial, pools, json.loads((GOLDEN / f"{name}.json").read_text())["pools"]))
         words = [word for i, pool in enumerate(pools) for word in ("--pool", f"name=Pool_{i},home=alpha,{pool}")]
         done = self.files.run("init", "--force", "--json", "--dir", self.file.parent, "--node", "alpha", "--partner",
                               "beta", "--link", "127.0.0.1=127.0.0.2", "--without", "reservations",

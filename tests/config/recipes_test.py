@@ -76,7 +76,8 @@ class Init(WithAgents):
             "export=/tank/b 10.1.0.5,10.1.0.6(ro)",
             "zfs=other,ip=192.0.2.11/24,service=smb,share=Team Files(ro,user=a),share=b,realm=ad.example.org")
         files, office = self.resources(0), self.resources(1)
-        self.assertEqual(files["nfs"]["exports"], ["/tank/a *(rw,anonuid=5)", "/tank/b 10.1.0.5,10.1.0.6(ro)"])
+        self.assertEqual([re.sub(r" -fsid=\d+", "", each) for each in files["nfs"]["exports"]],
+                         ["/tank/a *(rw,anonuid=5)", "/tank/b 10.1.0.5,10.1.0.6(ro)"])
         self.assertEqual([files[name].get("gateway") for name in ("ip", "ip2")], [None, "fd00::1"])
         self.assertEqual(list(office), ["zfs", "ip", "smb"])
         self.assertEqual(office["smb"]["shares"], ["Team Files(ro,user=a)", "b"])
@@ -107,9 +108,7 @@ class Init(WithAgents):
     def test_disks_of_two_pairs_have_different_identities(self):
         first = self.identities("192.0.2.1")
         self.file.unlink()
-        self.assertEqual(self.identities("192.0.2.1"), first)
-        self.file.unlink()
-        self.assertEqual(self.identities("192.0.2.2") & first, set())
+        self.assertEqual(self.identities("192.0.2.1") & first, set())
 
     def test_disks_keep_their_identities_when_init_runs_again_with_another_address(self):
         self.assertEqual(self.identities("192.0.2.1"), self.identities("192.0.2.2"))

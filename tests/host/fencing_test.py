@@ -82,13 +82,18 @@ class Pair(unittest.TestCase):
     def status(self, node):
         return json.loads(self.hapair(node, "status", "--json").stdout)
 
-    def set_device(self, node, device):
+    def set_device(self, node, device, refusal=""):
+        """hapaird still starts with a device that a reload refuses."""
         path = Path(self.world.layout.node(node, "etc/hapair/hapair.json"))
         configuration = json.loads(path.read_text())
         configuration["fencing"]["devices"] = [{"name": "power"} | device]
         path.write_text(json.dumps(configuration, indent=1))
         done = self.hapair(node, "reload")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.returncode, 1 if refusal else 0, done.stderr)
+        self.assertIn(refusal, done.stderr)
+        if refusal:
+            self.wait_event(node, "agent-started", self.nodes[node].signal_program("hapaird", signal.SIGKILL))
+            self.wait_home()
 
     def install(self, name, text):
         path = Path(self.world.layout.programs, name)
@@ -176,10 +181,11 @@ class BadDevices(Pair):
         self.assertIn("power: ok, reads on", self.hapair("alpha", "fence", "test", "power").stdout)
         self.assertIn("the devices are: power", self.hapair("alpha", "fence", "test", "other").stderr)
         options = bmc.options_for("beta", "fence_ipmilan")
-        self.set_device("alpha", {"agent": "fence_ipmilan", "options": options | {"ipmitool_path": "/absent/ipmitool"}})
+        self.set_device("alpha", {"agent": "fence_ipmilan", "options": options | {"ipmitool_path": "/absent/ipmitool"}},
+                        refusal="install ipmitool")
         self.assert_reported("misconfigured", "install ipmitool", 78)
         options["pasword"] = options.pop("password")
-        self.set_device("alpha", {"agent": "fence_ipmilan", "options": options})
+        self.set_device("alpha", {"agent": "fence_ipmilan", "options": options}, refusal="pasword")
         self.assert_reported("misconfigured", 'did you mean "password"?', 78)
         self.set_device("alpha", {"type": "ipmi", "options": bmc.options_for("beta", "ipmi") | {"username": "nobody"}})
         self.assert_reported("failed", "Unable to establish", 0)

@@ -14,6 +14,14 @@ from apply_test import FILE, Servers
 from fresh_servers import NUMBERS, PASSWORD, SOURCE, other, wait_until
 
 AFTER_BOOT_S = 150
+RELEASED_BACKUP = SOURCE / "tests/host/fourth-release.backup"  # written by save_fixtures.py
+
+
+def install_fence_agent(pair):
+    """Under a path that is the same in every run."""
+    for node in NUMBERS:
+        pair.shell(node, "cat >/usr/local/bin/fence_test; chmod 755 /usr/local/bin/fence_test",
+                   f"#!/bin/sh\nexec {pair.folder}/fence_test\n")
 
 
 class Jobs(Servers):
@@ -280,6 +288,73 @@ class Restore(Jobs):
         self.assertNotEqual(backup.read_bytes(), previous)
         self.assertEqual({path.stat().st_mode & 0o777 for path in backup.parent.iterdir()}, {0o600})
 
+    def renew_servers(self):
+        for node, cables in [(node, self.pair.destroy(node)) for node in ("beta", "alpha")]:
+            self.pair.replace(node, cables, f"10.0.0.1{NUMBERS[node]}")
+
+    def files(self, node):
+        return self.pair.shell(node, "cd /etc/hapair; stat -c '%n %a %U' *; cksum *")
+
+    def test_the_name_of_a_backup_may_be_relative_but_no_pipe(self):
+        self.set_up_pair()
+        self.pair.shell("alpha", f"cd /run; hapair backup pair.backup {' '.join(self.pair.via)}; test -s pair.backup")
+        self.assertIn("not a regular file", self.hapair("alpha", "backup", "/dev/stdout", status=1).stderr)
+
+    def test_a_server_in_use_is_never_changed(self):
+        for node in NUMBERS:
+            self.pair.shell(node, "mkdir /etc/hapair; umask 077; echo old >/etc/hapair/bmc")
+        self.hapair("alpha", *(word.replace(f'password="{PASSWORD}"', "password_file=/etc/hapair/bmc")
+                               for word in self.init_words("alpha")), "--apply")
+        backup = str(self.pair.folder / "pair.backup")
+        self.hapair("alpha", "backup", backup)
+        for node in NUMBERS:
+            self.pair.shell(node, "echo new >/etc/hapair/bmc")
+        before = [self.files(node) for node in NUMBERS]
+        for words in (["--dry-run"], ["--yes", "--force"]):
+            self.assertIn("is in use", self.hapair("alpha", "restore", backup, *words, status=1).stderr)
+        self.assertEqual([self.files(node) for node in NUMBERS], before)
+        self.pair.replace("beta", self.pair.destroy("beta"), "10.0.0.12")
+        self.assertIn("alpha: this server is in use", self.hapair("beta", "restore", backup, "--yes", status=1).stderr)
+        self.assertEqual(self.files("alpha"), before[0])
+        self.pair.shell("beta", "test ! -e /etc/hapair")
+
+    def test_every_named_file_returns_with_its_mode(self):
+        for node in NUMBERS:
+            self.pair.shell(node, f"""mkdir /etc/hapair; cd /etc/hapair; echo key-of-{node} >host-key
+                chmod 640 host-key
+                for name in password alert veto; do printf '#!/bin/sh\\n' >$name; chmod 750 $name; done
+                printf '#!/bin/sh\\nexec {self.pair.folder}/fence_test\\n' >fence; chmod 700 fence""")
+        options = "password_script=/etc/hapair/password identity_file=/etc/hapair/host-key ssh_path=/usr/bin/env"
+        self.hapair("alpha", *(word.replace(f'{self.pair.folder}/fence_test password="{PASSWORD}"',
+                                            f"/etc/hapair/fence {options}")
+                               for word in self.init_words("alpha")), "--apply")
+        self.edit("alpha", '"pools":', '"alerts": [{"path": "/etc/hapair/alert"}], "pools":')
+        self.edit("alpha", '"home":', '"vetoes": [{"name": "mine", "program": ["/etc/hapair/veto"]}], "home":')
+        self.hapair("alpha", "apply")
+        backup = str(self.pair.folder / "pair.backup")
+        self.assertIn("/usr/bin/env (it belongs to the package coreutils)",
+                      self.hapair("beta", "backup", backup).stdout)
+        before = [self.pair.shell(node, "rm -f /etc/hapair/*~") + self.files(node) for node in NUMBERS]
+        self.renew_servers()
+        self.hapair("alpha", "restore", backup, "--dry-run")
+        self.hapair("alpha", "restore", backup, "--yes")
+        self.assertEqual([self.files(node) for node in NUMBERS], before)
+        self.wait_ok()
+
+    def test_a_backup_of_the_fourth_release_that_lacks_a_script_leaves_a_file_to_correct(self):
+        install_fence_agent(self.pair)
+        self.pair.disk("pool-a")
+        self.pair.shell("beta", "mkdir /etc/hapair; umask 077; echo newer >/etc/hapair/bmc")
+        for flag in ("--dry-run", "--yes"):
+            done = self.hapair("alpha", "restore", str(RELEASED_BACKUP), flag, status=78)
+            self.assertIn("/etc/hapair/alert", done.stderr)
+            self.assertIn("beta keeps its own /etc/hapair/bmc", done.stdout)
+        self.edit("alpha", '"alerts": [{"path": "/etc/hapair/alert"}],', "")
+        self.hapair("alpha", "apply")
+        self.assertEqual([self.pair.shell(node, "cat /etc/hapair/bmc") for node in NUMBERS],
+                         ["password-of-alpha\n", "newer\n"])
+        self.assert_applied("beta")
+
     def test_two_fresh_servers_serve_the_disks(self):
         for node in NUMBERS:
             self.pair.shell(node, "cat >/run/password", PASSWORD + node)
@@ -293,8 +368,7 @@ class Restore(Jobs):
         self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
         self.edit("alpha", '"pair":', ' "pair":')
         self.assertIn("hapair join", self.hapair("beta", "restore", backup, "--yes", status=1).stderr)
-        for node, cables in [(node, self.pair.destroy(node)) for node in ("beta", "alpha")]:
-            self.pair.replace(node, cables, f"10.0.0.1{NUMBERS[node]}")
+        self.renew_servers()
         self.assertIn("--yes", self.hapair("beta", "restore", backup, status=1).stderr)
         self.hapair("beta", "restore", backup, "--dry-run")
         self.pair.shell("alpha", "test ! -e /etc/hapair -a ! -e /run/password")

@@ -70,7 +70,7 @@ class Recipe:
 
 class Nfs(Recipe):
     pool = Pool("files", "alpha", "nfs", "lvm", "10.9.2.101", "/dev/disk/by-id/scsi-array", folders=("old", "new"),
-                settings=f"clients={CLIENT_ADDRESS},export=/srv/files/old {CLIENT_ADDRESS}(rw)")
+                settings=f"serial=1,clients={CLIENT_ADDRESS},export=/srv/files/old {CLIENT_ADDRESS}(rw)")
     kernel_state = {
         "a reservation": "grep -q 'Write Exclusive' /sys/kernel/config/target/core/fileio_0/array/pr/res_pr_type",
         "a logical volume": "grep -qx files-data /sys/block/dm-*/dm/name",
@@ -160,7 +160,8 @@ class Block(Recipe):
 
 
 class Iscsi(Block):
-    pool = Pool("luns", "alpha", "iscsi", "drbd", "10.9.2.103", "/dev/disk/by-id/virtio-replica")
+    pool = Pool("luns", "alpha", "iscsi", "drbd", "10.9.2.103", "/dev/disk/by-id/virtio-replica",
+                settings="serial=75ed0530-b139-8264-a84f-8c10d5336edd")
     kernel_state = {
         "a DRBD primary": "grep -q ro:Primary /proc/drbd",
         "a target": "ls /sys/kernel/config/target/iscsi | grep -q luns",
@@ -242,7 +243,8 @@ class Iscsi(Block):
 
 
 class Nvme(Block):
-    pool = Pool("fast", "alpha", "nvme", "disk", "10.9.2.104", "/dev/disk/by-id/virtio-volume")
+    pool = Pool("fast", "alpha", "nvme", "disk", "10.9.2.104", "/dev/disk/by-id/virtio-volume",
+                settings="serial=abab1508-0b5b-81bc-a5ac-651ba8a33f73")
     kernel_state = {
         "a subsystem": "ls /sys/kernel/config/nvmet/subsystems | grep -q .",
         "a port": f"ss -Hltn | grep -q {pool.address}:4420",

@@ -22,6 +22,7 @@ FILES = Pool("files", "alpha", "nfs", "lvm", "10.9.1.101", folders=("more", "lat
 LUNS = Pool("luns", "beta", "iscsi", "drbd", "10.9.1.103", layer="lvm", settings="clients=iqn.2026-01.lab:client")
 FAST = Pool("fast", "beta", "nvme", "zfs", "10.9.1.104")
 JOBS = ("drills", "shares", "growth", "rolling-reboot", "partner-down", "cold-start", "restore")
+WRITE = "dd bs=4k conv=sync,nocreat oflag=direct status=none"
 GROWTH_BYTES = 128 << 20
 PASSWORD_FILE = "/etc/hapair/ipmi-password"
 
@@ -106,29 +107,49 @@ class Year:
     def exports(self):
         return self.lab.client.must(f"showmount -e {FILES.address}", LONG_S)
 
-    def add_disk(self, pool, device, *more):
+    def write_to_second_disk(self, pool):
+        """Returns the client's device."""
+        client = self.lab.client
+        wait("the pool shows the disk", lambda: len(self.pair.client_disks(pool)) == 2)
+        disk = self.pair.client_disks(pool)[1]
+        client.must("iscsiadm --mode session --rescan", LONG_S)
+        wait("the client writes to it", lambda: client.run(f"echo added | {WRITE} of={disk}", LONG_S)[0] == 0)
+        self.pair.removed_disks.append(client.must(f"basename $(realpath {disk})").strip())
+        return disk
+
+    def add_disk(self, pool, device, successor, *more):
+        """The client keeps the first disk open, as a mounted file system would, and writes after it is replaced."""
         client = self.lab.client
         with self.shared(pool, f"lun={device}", *more):
-            wait("the pool shows the disk", lambda: len(self.pair.client_disks(pool)) == 2)
-            disk = self.pair.client_disks(pool)[1]
-            client.must("iscsiadm --mode session --rescan", LONG_S)
-            write = f"echo added | dd of={disk} bs=4k conv=sync,nocreat oflag=direct"
-            wait("the client writes to it", lambda: client.run(write, LONG_S)[0] == 0)
-        expect(client.run(write, LONG_S)[0] != 0, "the client has lost the disk")
+            disk = self.write_to_second_disk(pool)
+            client.script(f"""rm -f /root/go /root/result; mkfifo /root/go
+                exec 8<>{disk}
+                (read -r _ </root/go; echo stale | {WRITE} >&8 && echo written || echo refused
+                ) >/root/result 2>/dev/null &
+                exec 8>&-""")
+        expect(client.run(f"echo added | {WRITE} of={disk}", LONG_S)[0] != 0, "the client has lost the disk")
         expect("added" in self.beta.must(f"head -c 5 {device}"), "its data is kept")
-        name = client.must(f"basename $(realpath {disk})").strip()
-        self.pair.removed_disks.append(name)
+        self.beta.must(f"echo fresh | {WRITE} of={successor}")
+        with self.shared(pool, f"lun={successor}"):
+            client.must("echo >/root/go")
+            wait("the write to the old device ends", lambda: client.holds("test -s /root/result"))
+            expect(client.must("cat /root/result").strip() == "refused", "the old device cannot be written")
+            expect(self.beta.must(f"dd if={successor} bs=4k count=1 iflag=direct status=none | head -c 5") == "fresh",
+                   "the successor is unchanged")
+            expect(self.write_to_second_disk(pool) != disk, "the successor has its own identity")
 
     def shares(self):
-        self.beta.must("lvcreate --yes -L 8M -n logs luns && zfs create -V 8M fast/logs && udevadm settle", LONG_S)
+        for name in ("logs", "next"):
+            self.beta.must(f"lvcreate --yes -L 8M -n {name} luns && zfs create -V 8M fast/{name} && udevadm settle",
+                           LONG_S)
         with self.undisturbed():
             before = self.exports()
             with self.shared(FILES, "export=/srv/files/more 10.9.1.7(rw)", "clients=10.9.1.8"):
                 expect("/srv/files/more" in self.exports(), "the client sees the export")
                 expect("10.9.1.8" in hapair(self.alpha, "pool exec files -- exportfs"), "the server has the new client")
             expect(self.exports() == before, "the client sees the old exports again")
-            self.add_disk(LUNS, "/dev/luns/logs", "clients=iqn.2026-01.lab:web1")
-            self.add_disk(FAST, "/dev/zvol/fast/logs")
+            self.add_disk(LUNS, "/dev/luns/logs", "/dev/luns/next", "clients=iqn.2026-01.lab:web1")
+            self.add_disk(FAST, "/dev/zvol/fast/logs", "/dev/zvol/fast/next")
 
     def grow(self, pool, machine, size_command):
         before = int(machine.must(size_command, LONG_S))

@@ -70,6 +70,8 @@ class NeedChecker {
         return check_port(need);
       case Need::Kind::account:
         return check_account(need);
+      case Need::Kind::same_disk:
+        return check_same_disk(need);
       case Need::Kind::disk:
       case Need::Kind::redundant_disk:
         if (const std::string problem = read_problem(need.name); !problem.empty())
@@ -141,6 +143,13 @@ class NeedChecker {
          fmt::format("the user {} could not log in, because {}", need.name,
                      user == nullptr ? "the account is missing" : fmt::format("the ID is {}", user->pw_uid)),
          "give the user the ID " + need.detail});
+  }
+
+  static void check_same_disk(const Need& need) {
+    const auto device = BlockDevice::at(need.name);
+    if (device && are_other_disks(shared_identity(*device), need.detail))
+      add({true, need.name + " is another disk than the one that the partner serves",
+           "use a disk that both nodes share, under a name from /dev/disk/by-id"});
   }
 
   // In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.

@@ -3,13 +3,15 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/join_command.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
           apply/pair_apply.cc apply/pair_file.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
           apply/daemon_control.cc apply/settling.cc apply/backup_commands.cc apply/backup_file.cc apply/grow_command.cc
-          apply/node_growth.cc apply/node_secrets.cc apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
+          apply/node_growth.cc apply/backup_collection.cc apply/node_restore.cc apply/restore_command.cc apply/shared_disks.cc
+          apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drbd_commands.cc commands/drill_commands.cc commands/fence_test_command.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
           commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
-          commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/progress_watch.cc commands/reload_command.cc commands/resource_command.cc
+          commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/progress_watch.cc
+          commands/reload_command.cc commands/resource_command.cc
           commands/restart_command.cc commands/screen.cc commands/top_command.cc keys/key_commands.cc
           keys/local_keys.cc keys/rotation_step.cc mailbox/mailbox_commands.cc mailbox/mailbox_disk.cc
           mailbox/mailbox_pools.cc mailbox/mailbox_observation.cc pacemaker/alert_command.cc pacemaker/cluster_commands.cc
@@ -23,7 +25,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_drbd hapair_agent_health hapair_agent_readiness hapair_agent_reservation PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
-  PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_agent_type_setup hapair_arguments hapair_ccm_base
+  PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_agent_rules hapair_agent_type_setup hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
 
 hapair_program(hapair IN agent/cli FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_agent_cli)

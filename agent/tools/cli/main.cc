@@ -25,6 +25,7 @@ int main(int argc, char** argv) {
   add_apply(line);
   add_join(line);
   add_backup(line);
+  add_restore(line);
   add_prepare(line);
   add_reload(line);
   add_restart(line);

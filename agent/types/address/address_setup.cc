@@ -44,6 +44,9 @@ class AddressSetup final : public TypeSetup {
   void check(const ResourceConfig& resource, Review& review) const override {
     const bool own = resource.kind == agent::ResourceKind::address;
     if (own || resource.is("IPaddr2")) review.problem("ip", service_address_problem(review.pair, resource));
+    if (const std::string address = normal_address(resource.parameter("ip"));
+        own && review.first_user("address " + review.pool->name.text() + " " + address, resource.name) != resource.name)
+      review.problem("ip", address + " is given twice");
     if (own) review.problem("gateway", gateway_problem(resource));
   }
 

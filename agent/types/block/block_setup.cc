@@ -1,9 +1,9 @@
 #include "agent/types/block/block_setup.h"
 
 #include <fmt/core.h>
-#include <sodium.h>
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace hapair::cli {
 
@@ -16,22 +16,16 @@ Checked BlockSetup::check_plan(const PlannedPool& pool) const {
 
 std::string BlockSetup::uuid_of(const Recipe& recipe) {
   const PlannedPool& pool = recipe.pool;
-  if (!pool.option("serial").empty()) return pool.option("serial");
-  const std::string source = fmt::format("{} {} {} {} {}{}{}", recipe.pair, pool.home, pool.name, pool.address(),
-                                         pool.device, pool.lvm, pool.zfs);
-  std::array<unsigned char, 16> bytes{};
-  ::crypto_generichash(bytes.data(), bytes.size(), reinterpret_cast<const unsigned char*>(source.data()), source.size(),
-                       nullptr, 0);
-  std::string text;
-  for (const unsigned char byte : bytes) text += fmt::format("{:02x}", byte);
-  // Version 8 of RFC 9562.
-  return fmt::format("{}-{}-8{}-a{}-{}", text.substr(0, 8), text.substr(8, 4), text.substr(13, 3), text.substr(17, 3),
-                     text.substr(20));
+  return pool.option("serial").empty() ? block::uuid_for(pool.seed) : pool.option("serial");
 }
 
 std::string BlockSetup::disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity) {
   std::vector<std::string> lines{fmt::format("{} {} {}", number, pool.block_device(), identity)};
-  for (const std::string& device : pool.values("lun")) lines.push_back(fmt::format("{} {}", ++number, device));
+  for (const auto& [device, entry] : pool.kept_identities) number = std::max<std::size_t>(number, std::stoul(entry));
+  for (const std::string& device : pool.values("lun")) {
+    const auto kept = pool.kept_identities.find(device);
+    lines.push_back(kept != pool.kept_identities.end() ? kept->second : fmt::format("{} {}", ++number, device));
+  }
   return list_text(lines);
 }
 
@@ -42,27 +36,43 @@ std::string BlockSetup::host_list(const PlannedPool& pool) {
 }
 
 void BlockSetup::keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool) {
+  if (name.empty() && serial.empty()) return;
   if (pool.option("target").empty()) pool.options["target"] = {name};
   if (pool.option("serial").empty()) pool.options["serial"] = {own.disks.empty() ? serial : own.disks.front().identity};
+  for (const block::Disk& disk : own.removed_disks)
+    pool.kept_identities["removed " + std::to_string(disk.number)] = std::to_string(disk.number);
+  for (const block::Disk& disk : own.disks | std::views::drop(1)) {
+    const char* option = disk.model.empty() ? " uuid=" : " serial=";
+    pool.kept_identities[disk.device] =
+        fmt::format("{} {}{}{}", disk.number, disk.device, disk.identity_given ? option + disk.identity : "",
+                    disk.model.empty() || disk.model == "hapair" ? "" : " model=" + disk.model);
+  }
 }
 
-// A disk's default identity depends on its number, so a new disk could pass for one that was removed.
+// Linux goes on writing to a LUN's number even if another disk has it now. So a new disk gets a new number.
 std::vector<ShareList> BlockSetup::lists_of(const block::Target& target, std::string_view disks, std::string_view hosts,
-                                            const std::string& identity) {
+                                            const std::string& identity, const UsedNumbers& used) {
   const auto device_of = [](const std::string& entry) {
     const std::vector<std::string> words = files::split_trimmed(entry, " \t");
-    return words.size() < 2 ? entry : words[1];
+    return words.size() < 2 || entry.starts_with('/') ? words.at(0) : words[1];
   };
-  std::uint32_t highest = 0;
-  for (const block::Disk& disk : target.disks) highest = std::max(highest, disk.number);
-  const auto entry_for = [name = target.name, identity, highest](const std::string& given) mutable {
+  std::uint32_t highest = used.contains(target.name) ? used.at(target.name) : 0;
+  for (const auto* list : {&target.disks, &target.removed_disks}) {
+    for (const block::Disk& disk : *list) highest = std::max(highest, disk.number);
+  }
+  const auto entry_for = [identity, highest](const std::string& given) mutable {
     std::string entry = fmt::format("{} {}", ++highest, given);
     if (given.contains(" " + identity + "=")) return entry;
-    return fmt::format("{} {}={}", entry, identity, block::uuid_for(name + " " + given.substr(0, given.find(' '))));
+    return fmt::format("{} {}={}", entry, identity, block::uuid_for(random_seed()));
   };
   ShareList clients = client_list(hosts, true);
   clients.no_entry = "none";
-  return {{.key = "lun", .parameter = disks, .name_of = device_of, .entry_for = entry_for}, clients};
+  return {{.key = "lun",
+           .parameter = disks,
+           .name_of = device_of,
+           .entry_for = entry_for,
+           .removed_mark = block::kRemovedMark},
+          clients};
 }
 
 void BlockSetup::review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,

@@ -12,7 +12,7 @@ class BlockSetup : public TypeSetup {
 
  protected:
   ~BlockSetup() = default;
-  // Clients identify the exported disk by this UUID, so it must be the same on both nodes and differ between pairs.
+  // Clients identify the exported disk by this UUID, so no other pool may ever have had it.
   static std::string uuid_of(const Recipe& recipe);
   // The first disk has the identity that Debian's agents would give it. The others derive theirs from their numbers.
   static std::string disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity);
@@ -21,7 +21,7 @@ class BlockSetup : public TypeSetup {
   static void keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool);
   // `identity` is the name of the option that identifies a disk.
   static std::vector<ShareList> lists_of(const block::Target& target, std::string_view disks, std::string_view hosts,
-                                         const std::string& identity);
+                                         const std::string& identity, const UsedNumbers& used);
   // Says who has access. `parameter` has the list of hosts.
   static void review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
                             Review& review);

@@ -43,6 +43,28 @@ class BlockTarget final : public ResourceType {
     if (target_of(resource).open) resource.parameters.emplace_back("open", "");
     ResourceType::drop_live_parameters(resource);
   }
+  Usages served_storage(const ResourceConfig& resource) const override { return usages(resource); }
+  AccessList access(const ResourceConfig& resource) const override {
+    const block::Target target = target_of(resource);
+    const bool skips_chap = traits.service == "iscsi" && target.chap_file.empty();
+    const unsigned rights = Grant::kRead | Grant::kWrite | (skips_chap ? Grant::kNoChap : 0U);
+    AccessList list;
+    if (target.open) list["the disks"].push_back({"every host", "", rights});
+    for (const std::string& host : target.hosts) list["the disks"].push_back({host, host + " ", rights});
+    for (const block::Disk& disk : target.disks)
+      list["the disk " + disk.device].push_back({"each of its clients", "", Grant::kRead | Grant::kWrite});
+    return list;
+  }
+  std::vector<OfferedDisk> offered_disks(const ResourceConfig& resource) const override {
+    const block::Target target = target_of(resource);
+    std::vector<OfferedDisk> disks;
+    for (const auto* list : {&target.disks, &target.removed_disks}) {
+      for (const block::Disk& disk : *list)
+        disks.push_back(
+            {target.name, disk.number, disk.identity, disk.device, disk.identity_given, list != &target.disks});
+    }
+    return disks;
+  }
   Lines exports(const ResourceConfig& resource) const override {
     Lines lines;
     for (const block::Disk& disk : target_of(resource).disks)

@@ -77,6 +77,7 @@ std::expected<Disk, std::string> parse_disk(const std::string& entry, const std:
     if (const auto applied = apply_disk_option(words[i], rules.is_lun, disk); !applied)
       return std::unexpected(applied.error());
   }
+  disk.identity_given = entry.contains(rules.is_lun ? "serial=" : "uuid=");
   return disk;
 }
 
@@ -84,6 +85,11 @@ void parse_disks(const Settings& settings, const DiskRules& rules, Target& targe
   const std::vector<std::string> entries = files::entries_of(settings(rules.parameter));
   if (entries.empty() || entries.size() > kMostDisks)
     return target.problems.push_back({rules.parameter, "list 1 to 1024 disks, as in \"1 /dev/vg0/data\""});
+  for (const std::string& line : split_trimmed(settings(rules.parameter), "\n")) {
+    if (!line.starts_with(kRemovedMark)) continue;
+    if (auto disk = parse_disk(line.substr(kRemovedMark.size()), target.name, rules))
+      target.removed_disks.push_back(std::move(*disk));
+  }
   std::set<std::string> taken;
   for (const std::string& entry : entries) {
     auto disk = parse_disk(entry, target.name, rules);

@@ -17,7 +17,11 @@ struct Disk {
   std::string device;
   std::string identity;  // a LUN's serial number, or a namespace's UUID
   std::string model{};   // LUNs only
+  bool identity_given = false;
 };
+
+// Precedes the entry of a removed disk whose number must not be used again. Earlier releases read it as a comment.
+inline constexpr std::string_view kRemovedMark = "# removed: ";
 
 struct Target {
   std::string name;  // the IQN or NQN
@@ -28,6 +32,7 @@ struct Target {
   std::string serial{};                // NVMe only
   std::vector<SettingProblem> problems{};
   bool open = false;  // to every host
+  std::vector<Disk> removed_disks{};
 };
 
 struct NvmePort {

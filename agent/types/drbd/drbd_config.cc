@@ -57,6 +57,11 @@ class Drbd final : public ResourceType {
     const DrbdConfig drbd = drbd_in(resource);
     return {{Usage::Kind::replica, resource.type != kDrbdType ? "" : drbd.disk.empty() ? drbd.resource : drbd.disk}};
   }
+  Usages provided_storage(const ResourceConfig& resource) const override {
+    if (resource.type != kDrbdType) return {};
+    const DrbdConfig drbd = drbd_in(resource);
+    return {{Usage::Kind::device, drbd.device()}, {Usage::Kind::device, "/dev/drbd/by-res/" + drbd.resource}};
+  }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
   void check_parameters(const ResourceConfig& resource, ccm::ConfigObject& object) const override {

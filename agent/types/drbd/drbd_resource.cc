@@ -22,7 +22,8 @@ std::string problem_in(const ProcessResult& result) {
   return result.succeeded() ? "" : objection_of(result, "the DRBD agent");
 }
 
-// The file has the record's two numbers, or is empty without a witness.
+}  // namespace
+
 std::optional<WitnessRecord> read_agreement(const std::string& file) {
   const auto text = read_file(file, 2 * kNumberBytes);
   if (!text) return std::nullopt;
@@ -34,7 +35,10 @@ std::optional<WitnessRecord> read_agreement(const std::string& file) {
   return WitnessRecord{Epoch(*epoch), *promised_on};
 }
 
-}  // namespace
+std::string agreement_text(const WitnessRecord& record) {
+  const auto& [harmless, promised_on] = record;
+  return record == WitnessRecord{} ? "" : std::to_string(harmless.value()) + " " + std::to_string(promised_on);
+}
 
 ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {
   return {.argv = {drbd.program, action, drbd.resource, std::to_string(drbd.minor)},
@@ -115,9 +119,7 @@ void DrbdResource::store_agreement(const StoreAgreement& agreement) const {
   ::unlink(agreement_file_.c_str());
   if (!agreement.agreed) return;
   ::mkdir(kDrbdFolder, 0700);
-  const auto& [harmless, promised_on] = agreement.witness;
-  const std::string text = std::to_string(harmless.value()) + " " + std::to_string(promised_on);
-  (void)replace_file(agreement_file_, agreement.witness == WitnessRecord{} ? "" : text, Durability::until_reboot);
+  (void)replace_file(agreement_file_, agreement_text(agreement.witness), Durability::until_reboot);
 }
 
 void DrbdResource::drop_link() {

@@ -20,6 +20,10 @@ namespace hapair::agent {
 // A call of the resource agent, for one of its actions besides OCF's.
 ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action);
 
+// The file has the record's two numbers, or is empty without a witness.
+std::optional<WitnessRecord> read_agreement(const std::string& file);
+std::string agreement_text(const WitnessRecord& record);
+
 class DrbdResource {
  public:
   using Step = std::function<void(const Event&)>;

@@ -13,6 +13,7 @@
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/drbd/drbd_settings.h"
 #include "agent/types/drbd/drbd_state.h"
+#include "agent/types/served_storage.h"
 
 namespace hapair::cli {
 namespace {
@@ -164,7 +165,7 @@ class DrbdSetup final : public TypeSetup {
     if (const std::string given = resource.parameter("verify_partner");
         !given.empty() && (drbd.disk.empty() || (given != "true" && given != "false")))
       review.problem("verify_partner", not_allowed(given, "true or false, and only together with disk"));
-    if (!review.on_node) return;
+    if (!review.on_node()) return;
     if (!drbd.disk.empty() && resource.parameter("verify_partner").empty() &&
         agent::authentication_in(settings_in(resource_file_of(drbd))).empty())
       review.warn("",
@@ -182,6 +183,11 @@ class DrbdSetup final : public TypeSetup {
   }
 
   void clean_up(const agent::PoolList& pools, Steps& steps) const override { plan_removal(pools, steps); }
+
+  Taken<std::vector<std::string>> implied_files(const ResourceConfig& resource) const override {
+    if (resource.type != agent::kDrbdType || !resource.parameter("disk").empty()) return {};
+    return std::vector{"/etc/drbd.d/" + resource.parameter("resource") + ".res"};
+  }
 
   // The nodes must change this together, or their link stays down.
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
@@ -212,17 +218,16 @@ class DrbdSetup final : public TypeSetup {
 Checked plan_drbd_device(int minor, PlannedPool& pool) {
   if (pool.drbd.empty()) return {};
   const bool has_volumes = !pool.lvm.empty() || !pool.zfs.empty();
-  const std::string volumes = (pool.zfs.empty() ? "/dev/" : "/dev/zvol/") + pool.storage().name + "/";
-  const auto is_replicated = [&](const std::string& disk) { return has_volumes && disk.starts_with(volumes); };
-  if (!std::ranges::all_of(pool.values("lun"), is_replicated))
-    return std::unexpected(
-        "with drbd=, each lun= must be a volume of the pool's lvm= or zfs=, or it would not be replicated");
   const bool exists = !pool.drbd.contains('/');
   if (exists && drbd_minor_of(pool.device).empty())
     return std::unexpected("for an existing DRBD resource, also give its device, such as device=/dev/drbd0");
   if (!exists && !pool.device.empty()) return std::unexpected("drbd= names the disk already; remove device=");
   pool.drbd_device = exists ? pool.device : "/dev/drbd" + std::to_string(minor);
   pool.device = has_volumes ? "" : pool.drbd_device;
+  for (const std::string& disk : pool.values("lun")) {
+    if (!has_volumes || !agent::is_named_in(pool.storage(), disk))
+      return std::unexpected("lun: " + agent::not_replicated_text(disk));
+  }
   return {};
 }
 

@@ -56,6 +56,11 @@ std::string address_in(int family, const void* bytes) {
 
 }  // namespace
 
+int ClientHost::rank() const {
+  constexpr std::array kOrder{Kind::address, Kind::name, Kind::network, Kind::wildcard, Kind::netgroup, Kind::anyone};
+  return static_cast<int>(std::ranges::find(kOrder, kind) - kOrder.begin());
+}
+
 std::expected<ClientHost, std::string> parse_client_host(std::string_view text) {
   constexpr std::size_t kLongestName = 253;
   if (text == "*") return ClientHost{HostKind::anyone, "*"};

@@ -17,6 +17,8 @@ struct ClientHost {
   std::string text;  // addresses are in their canonical form, and networks have a prefix length
 
   [[nodiscard]] bool is_numeric() const { return kind == Kind::address || kind == Kind::network; }
+  // mountd prefers the lower rank: an address, a name, a network, a wildcard, a netgroup, and last anyone.
+  [[nodiscard]] int rank() const;
   bool operator==(const ClientHost&) const = default;
 };
 

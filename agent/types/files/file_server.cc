@@ -2,6 +2,16 @@
 
 namespace hapair::agent {
 
+Grant FileServer::grant_for(const files::ClientHost& host, unsigned rights) {
+  using Kind = files::ClientHost::Kind;
+  return {.who = host.kind == Kind::anyone ? "every host" : host.text,
+          .key = files::overlap_key(host),
+          .rights = rights,
+          .rank = host.rank(),
+          .may_match_any = !host.is_numeric() && host.kind != Kind::anyone,
+          .is_one_host = host.kind == Kind::address || host.kind == Kind::name};
+}
+
 void FileServer::add_routes(const ResourceConfig& server, const PoolConfig& pool,
                             const std::vector<files::ClientHost>& clients, std::set<Need>& needs) {
   constexpr std::size_t kMostNetworks = 64;

@@ -19,6 +19,7 @@ class FileServer : public ResourceType {
 
  protected:
   ~FileServer() = default;
+  static Grant grant_for(const files::ClientHost& host, unsigned rights);
   // One need for each client network and service address of the same family, unless that address has a gateway.
   static void add_routes(const ResourceConfig& server, const PoolConfig& pool,
                          const std::vector<files::ClientHost>& clients, std::set<Need>& needs);

@@ -2,7 +2,9 @@
 
 #include <fmt/core.h>
 #include <netdb.h>
+#include <algorithm>
 #include <set>
+#include "agent/types/resource_type.h"
 
 namespace hapair::cli {
 namespace {
@@ -30,7 +32,12 @@ std::string name_warning(const std::vector<files::ClientHost>& clients) {
 void check_file_server(const ResourceConfig& server, const std::vector<files::SettingProblem>& problems,
                        const std::vector<files::ClientHost>& clients, Review& review) {
   for (const files::SettingProblem& problem : problems) review.problem(problem.parameter, problem.text);
-  review.warn("", name_warning(clients));
+  if (review.depth != ReviewDepth::file) review.warn("", name_warning(clients));
+  const auto is_address = [](const ResourceConfig& each) {
+    return !agent::namesake_of(each).traits.address_parameter.empty();
+  };
+  if (std::ranges::none_of(review.pool->resources, is_address))
+    review.problem("", "the pool has no address, so no client could reach this server; add an address resource");
   const std::string& first =
       review.first_user("netns " + review.pool->name.text() + " " + server.parameter("netns"), server.name);
   if (first != server.name)

@@ -27,20 +27,30 @@ std::string file_system_problem(const std::string& type) {
 
 std::string mount_point_problem(const std::string& directory, const std::vector<std::string>& own_files) {
   // A mount on one of these, or on a folder above it, would hide files that the node needs.
-  std::vector<std::string> needed{
-      "/bin",      "/boot",      "/dev",          "/etc/hapair",      "/etc/ssh",         "/etc/systemd",
-      "/lib",      "/lib64",     "/root",         "/run/netns",       "/run/systemd",     "/run/udev",
-      "/sbin",     "/tmp",       "/usr/bin",      "/usr/lib/ocf",     "/usr/lib/systemd", "/usr/local/sbin",
-      "/usr/sbin", "/usr/share", "/var/lib/dpkg", "/var/lib/systemd", "/var/log",         "/var/run"};
+  std::vector<std::string> needed{"/dev",      "/root/.ssh", "/run/lock",  "/run/netns", "/run/systemd",
+                                  "/run/udev", "/tmp",       "/var/cache", "/var/lock",  "/var/log",
+                                  "/var/run",  "/var/spool", "/var/tmp"};
+  // So would a mount below one of these.
+  std::vector<std::string> trees{"/bin", "/boot",  "/dev/disk", "/dev/mapper", "/etc",
+                                 "/lib", "/lib64", "/proc",     "/sbin",       "/sys"};
+  for (const char* name : {"bin", "etc", "include", "lib", "lib64", "libexec", "sbin", "share"})
+    trees.insert(trees.end(), {fmt::format("/usr/{}", name), fmt::format("/usr/local/{}", name)});
+  for (const char* name : {"apt", "corosync", "dbus", "dkms", "dpkg", "drbd", "initramfs-tools", "iscsi", "lvm", "nfs",
+                           "pacemaker", "pam", "samba", "sss", "systemd"})
+    trees.push_back(fmt::format("/var/lib/{}", name));
+  needed.insert(needed.end(), trees.begin(), trees.end());
   needed.insert(needed.end(), own_files.begin(), own_files.end());
   if (directory.ends_with(' ')) return "the path ends with a space; remove it";
-  if (!directory.starts_with('/')) return {};
+  if (directory.empty()) return {};
+  if (const auto path = take_path(directory); !path) return path.error();
   const std::string folder = std::filesystem::path("/." + directory + "/").lexically_normal();
   const auto hidden =
       std::ranges::find_if(needed, [&folder](const std::string& path) { return (path + "/").starts_with(folder); });
-  if (hidden == needed.end() && !folder.starts_with("/proc/") && !folder.starts_with("/sys/")) return {};
+  const auto above =
+      std::ranges::find_if(trees, [&folder](const std::string& path) { return folder.starts_with(path + "/"); });
+  if (hidden == needed.end() && above == trees.end()) return {};
   return not_allowed(directory, "a folder of the pool's own, such as /srv/pool-a; the system needs " +
-                                    (hidden == needed.end() ? "this one" : *hidden));
+                                    (hidden == needed.end() ? *above : *hidden));
 }
 
 class FilesystemSetup final : public TypeSetup {

@@ -2,17 +2,32 @@
 
 #include <sys/stat.h>
 #include <algorithm>
+#include <array>
 #include <vector>
+#include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/shell_quoted.h"
 
 namespace hapair::block {
 
-bool ChapSecrets::has_quotes() const {
-  return std::ranges::any_of(std::vector{user, secret, target_user, target_secret}, [](const std::string& word) {
-    return word.find_first_of("\"'") == 0 && word.back() == word.front();
-  });
+std::string ChapSecrets::stray_text() const {
+  const auto is_label = [](const std::string& word) {
+    constexpr std::array kLabels{"pass", "passwd", "password", "secret"};
+    return std::ranges::count(kLabels, in_lower_case(word.substr(0, word.find_first_of("=:")))) > 0;
+  };
+  for (const std::string& word : {user, secret, target_user, target_secret}) {
+    const auto begins_with = [&word](const char* quote) { return word.starts_with(quote); };
+    if ((word.find_first_of("\"'") == 0 && word.back() == word.front()) ||
+        std::ranges::any_of(std::array{"\u2018", "\u201a", "\u201c", "\u201d", "\u201e", "\u00ab"}, begins_with))
+      return "quotes";
+    if (is_label(word)) return "labels such as password=";
+  }
+  for (const std::string& name : {user, target_user}) {
+    if (name.contains('=')) return "labels such as username=";
+    if (name.ends_with(':') || name.ends_with(',') || name.ends_with(';')) return "a separator after the user's name";
+  }
+  return {};
 }
 
 std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) {

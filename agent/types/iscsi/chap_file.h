@@ -13,7 +13,8 @@ struct ChapSecrets {
   std::string target_user;  // empty: the target does not authenticate itself
   std::string target_secret;
 
-  [[nodiscard]] bool has_quotes() const;
+  // What was probably not meant to be part of the credentials, such as "quotes". Empty if there is nothing.
+  [[nodiscard]] std::string stray_text() const;
 };
 
 // The file has the line "USER SECRET", and for mutual CHAP a second one for the target. An empty path means no CHAP.

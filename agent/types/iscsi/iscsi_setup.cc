@@ -87,9 +87,10 @@ class IscsiSetup final : public BlockSetup {
     }
     const auto chap = block::read_chap_file(target.chap_file);
     if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
-    if (chap && chap->has_quotes())
+    if (const std::string stray = chap ? chap->stray_text() : ""; !stray.empty())
       review.problem("chap_file",
-                     target.chap_file + " has quotes, which would be part of the credentials; remove them");
+                     fmt::format("{} has {}, which would be part of the credentials; write only USER SECRET",
+                                 target.chap_file, stray));
     review_access(resource, "initiators", !target.chap_file.empty(), review);
   }
 
@@ -126,8 +127,8 @@ class IscsiSetup final : public BlockSetup {
     keep(old.parameter("iqn"), block::parse_iscsi_target(old.settings()), old.parameter("scsi_sn"), pool);
   }
 
-  std::vector<ShareList> share_lists(const ResourceConfig& resource) const override {
-    return lists_of(block::parse_iscsi_target(resource.settings()), "luns", "initiators", "serial");
+  std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {
+    return lists_of(block::parse_iscsi_target(resource.settings()), "luns", "initiators", "serial", used);
   }
 
   // Discovery would also log in to the other pools on that node.

@@ -43,6 +43,7 @@ class DebianIscsi final : public ResourceType {
   Usages usages(const ResourceConfig& resource) const override {
     return {{Usage::Kind::device, is_lun() ? resource.parameter("path") : ""}};
   }
+  Usages served_storage(const ResourceConfig& resource) const override { return usages(resource); }
   // Only tgt runs in user space. Without `implementation`, the agent may choose a kernel target.
   bool in_kernel(const ResourceConfig& resource) const override {
     return resource.parameter("implementation") != "tgt";

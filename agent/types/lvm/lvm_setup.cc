@@ -6,7 +6,9 @@
 #include <sstream>
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/drbd/drbd_config.h"
+#include "agent/types/files/settings.h"
 #include "agent/types/lvm/lvm_growth.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -99,20 +101,44 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
                    .urgent = true});
 }
 
+// LVM itself says whether the administrator's filter hides the disk.
+void check_filter(Review& review) {
+  const auto drbd = agent::drbd_of(*review.pool);
+  if (!drbd || drbd->disk.empty() || !has_foreign_filter() || ::access(drbd->disk.c_str(), F_OK) != 0) return;
+  const std::string said =
+      agent::run_tool({"lvm", "pvs", "--readonly", "--", drbd->disk}, std::chrono::seconds(30)).err;
+  if (said.contains("filter")) return;
+  review.problem(
+      "", fmt::format("LVM could write to {0} behind DRBD's back; put \"r|^{0}$|\" first in its global_filter, and "
+                      "let no pattern accept that disk under another name",
+                      drbd->disk));
+}
+
+// Only a list of volumes shows that one is missing. The group may not be visible here, or be new.
+void check_volumes_exist(const std::string& group, Review& review) {
+  if (agent::drbd_of(*review.pool) && !path_exists("/dev/" + group)) return;
+  const agent::ProcessResult listed =
+      agent::run_tool({"lvm", "lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_path", "--", group},
+                      std::chrono::seconds(30));
+  const std::vector<std::string> volumes = files::split_trimmed(listed.out, "\n");
+  const std::string folder = "/dev/" + group + "/";
+  if (!listed.succeeded() || !listed.out.contains(folder)) return;
+  for (const agent::Usage& usage : agent::usages_in({*review.pool})) {
+    if (usage.name.starts_with(folder) && std::ranges::count(volumes, usage.name) == 0)
+      review.problem("", fmt::format("{} does not exist; correct the name, or create the volume", usage.name));
+  }
+}
+
 class LvmSetup final : public TypeSetup {
  public:
-  // LVM itself says whether the administrator's filter hides the disk.
   void check(const ResourceConfig& resource, Review& review) const override {
-    const auto drbd = agent::drbd_of(*review.pool);
-    if (!review.on_node || !drbd || drbd->disk.empty() || !is_volume_group(resource) || ::geteuid() != 0) return;
-    if (!has_foreign_filter() || ::access(drbd->disk.c_str(), F_OK) != 0) return;
-    const std::string said =
-        agent::run_tool({"lvm", "pvs", "--readonly", "--", drbd->disk}, std::chrono::seconds(30)).err;
-    if (said.contains("filter")) return;
-    review.problem(
-        "", fmt::format("LVM could write to {0} behind DRBD's back; put \"r|^{0}$|\" first in its global_filter, and "
-                        "let no pattern accept that disk under another name",
-                        drbd->disk));
+    if (!is_volume_group(resource)) return;
+    const std::string group = resource.parameter("vgname");
+    if (!group.empty() && !is_volume_name(group))
+      return review.problem("vgname", not_allowed(group, "the name of a volume group, such as vg0"));
+    if (!review.on_node() || ::geteuid() != 0 || agent::program_named("lvm").empty()) return;
+    check_filter(review);
+    check_volumes_exist(group, review);
   }
 
   void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {

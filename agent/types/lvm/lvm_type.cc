@@ -16,6 +16,10 @@ class LvmActivate final : public ResourceType {
     if (resource.parameter("activation_mode") == "shared") return {};
     return {{Usage::Kind::active_volumes, group + "/" + volume}, {Usage::Kind::volume_group, shared ? "" : group}};
   }
+  Usages provided_storage(const ResourceConfig& resource) const override {
+    const std::string volume = resource.parameter("lvname");
+    return {{Usage::Kind::active_volumes, resource.parameter("vgname") + (volume.empty() ? "" : "/" + volume)}};
+  }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
   void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {

@@ -81,6 +81,25 @@ std::expected<std::vector<ClientWord>, std::string> client_words(std::string_vie
   return words;
 }
 
+// Among networks, mountd takes the first that matches. So the smallest must come first.
+void sort_by_precedence(std::vector<NfsClient>& clients) {
+  const auto order = [](const NfsClient& client) {
+    const std::string& text = client.host.text;
+    const bool network = client.host.kind == ClientHost::Kind::network;
+    return std::pair(client.host.rank(), network ? -parse_number<int>(text.substr(text.find('/') + 1)).value_or(0) : 0);
+  };
+  std::multimap<std::pair<int, int>, NfsClient> sorted;
+  for (NfsClient& client : clients) sorted.emplace(order(client), std::move(client));
+  clients.clear();
+  for (auto& [place, client] : sorted) clients.push_back(std::move(client));
+}
+
+// As in "/srv/my files 192.0.2.5(rw)", which has a space in its path.
+bool looks_like_rest_of_path(const std::vector<ClientWord>& words) {
+  const auto is_bare = [](const ClientWord& word) { return word.options.empty() && letters_and(word.host, "_-"); };
+  return is_bare(words.front()) && !std::ranges::all_of(words, is_bare);
+}
+
 class ExportParser {
  public:
   explicit ExportParser(const Settings& settings)
@@ -134,12 +153,17 @@ class ExportParser {
     }
     if (words->empty()) return refuse("name its clients after the path, as in 192.0.2.0/24(rw), or * for anyone");
     if (std::ranges::count(*words, "", &ClientWord::host) > 0) return refuse(kSpaceBeforeOptions);
+    const bool only_id = defaults.empty() || (defaults.starts_with("fsid=") && !defaults.contains(','));
+    if (only_id && looks_like_rest_of_path(*words))
+      tolerate(fmt::format("{0} is taken for a client; if it is one, write {1}(ro), or else put the path in quotes",
+                           shown(words->front().host), words->front().host));
     for (const ClientWord& word : *words) add_client(path, {word.host, defaults + "," + word.options}, false);
   }
 
   NfsExports take() {
     if (result_.exports.empty() && result_.problems.empty())
       result_.problems.push_back({"clients", "nothing is exported; set clients or exports"});
+    for (NfsExport& entry : result_.exports) sort_by_precedence(entry.clients);
     return std::move(result_);
   }
 
@@ -202,6 +226,12 @@ class ExportParser {
       return refuse(fmt::format("{} has fsid={} too; remove the option, and hapair chooses one", shown(first), fsid));
     std::vector<NfsClient>& clients = export_at(path).clients;
     const auto [place, is_new] = places_.try_emplace({path, host->text}, clients.size());
+    if (is_new && host->kind == ClientHost::Kind::network) {
+      const auto& first = networks_.try_emplace({path, overlap_key(*host)}, NfsClient{*host, options}).first->second;
+      if (first.options != options)
+        tolerate(fmt::format("{} is the same network as {}, with different options; keep one", shown(host->text),
+                             shown(first.host.text)));
+    }
     if (is_new) return clients.push_back({*host, options});
     NfsClient* same = &clients[place->second];
     if (same->options == options) return;
@@ -217,6 +247,7 @@ class ExportParser {
   NfsExports result_;
   std::map<std::string, std::size_t> indexes_;                         // by path
   std::map<std::pair<std::string, std::string>, std::size_t> places_;  // of the clients, by path and host
+  std::map<std::pair<std::string, std::string>, NfsClient> networks_;  // by path and overlap key
   std::map<std::string, std::string> fsids_;                           // the path that has each
 };
 
@@ -238,6 +269,8 @@ bool NfsClient::may_be_root() const {
                           last_of(options, "all_squash", "no_all_squash") != "all_squash";
   return unsquashed || parse_number<int>(value_of(options, "anonuid")) == 0;
 }
+bool NfsClient::keeps_ids() const { return last_of(options, "all_squash", "no_all_squash") != "all_squash"; }
+
 bool NfsClient::is_async() const { return last_of(options, "sync", "async") == "async"; }
 
 // The dash keeps exportfs from reading it as a number.
@@ -268,6 +301,16 @@ std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports) 
   };
   std::vector<std::string> warnings;
   for (const NfsExport& entry : exports) {
+    const auto network = std::ranges::find_if(entry.clients, [](const NfsClient& client) {
+      return client.host.kind == ClientHost::Kind::network && client.may_write();
+    });
+    const auto hidden = std::find_if(network, entry.clients.end(), [](const NfsClient& client) {
+      return !client.host.is_numeric() && client.host.kind != ClientHost::Kind::anyone && !client.may_write();
+    });
+    if (hidden != entry.clients.end())
+      warnings.push_back(fmt::format(
+          "{} is read-only for {}, but those of its hosts that are in {} can write; list them by name or address",
+          shown(entry.path), hidden->host.text, network->host.text));
     for (std::string above = entry.path; above.contains('/');) {
       above.erase(above.rfind('/'));
       const auto outer = writers.find(above);

@@ -14,6 +14,7 @@ struct NfsClient {
 
   [[nodiscard]] bool may_write() const;
   [[nodiscard]] bool may_be_root() const;
+  [[nodiscard]] bool keeps_ids() const;
   [[nodiscard]] bool is_async() const;
 };
 
@@ -22,7 +23,7 @@ struct NfsExport {
   std::string folder;  // the part of `path` after the pool's directory: "" or "/homes"
   // The file handles contain this, so it depends only on `folder`. Empty: each client's options decide.
   std::string fsid;
-  std::vector<NfsClient> clients;
+  std::vector<NfsClient> clients;  // the first one that matches a host applies to it
 };
 
 struct NfsExports {
@@ -33,7 +34,7 @@ struct NfsExports {
 // The ID in the file handles of an export; see NfsExport::folder.
 std::string fsid_of(const std::string& folder);
 NfsExports parse_exports(const Settings& settings);
-// Read-only exports that a client can write to through the export of a folder above them.
+// Read-only entries that do not stop a client from writing: through the folder above, or through its network's entry.
 std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports);
 // For example: /srv/a 192.0.2.0/24(rw)
 std::string export_text(const NfsExport& entry);

@@ -1,10 +1,15 @@
 // The checks, the recipe and the client commands for NFS.
 #include <fmt/core.h>
+#include <filesystem>
+#include <map>
+#include <memory>
 #include <sstream>
 #include "agent/base/os/text.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
+#include "agent/types/nfs/export_ids.h"
 #include "agent/types/nfs/nfs_exports.h"
+#include "agent/types/nfs/nfs_options.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/shell_quoted.h"
 
@@ -32,6 +37,56 @@ bool exports_to_subnets(const PlannedPool& pool) {
   return pool.option("clients").empty() && pool.option("export").empty();
 }
 
+// Up to 0.4.0, every pool had this ID, and its folders' IDs depended only on their names.
+constexpr const char* kFixedPoolId = "1";
+
+std::string export_path_of(const std::string& line) {
+  std::string_view rest = line;
+  std::string path = std::filesystem::path(files::take_export_path(rest)).lexically_normal();
+  if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  return path;
+}
+
+bool is_whole_pool(const std::string& line, const std::string& directory) {
+  return export_path_of(line) == export_path_of(files::escaped_path(directory));
+}
+
+// By path. A folder whose ID was not generated has an empty one.
+std::map<std::string, std::string> export_ids_in(const ResourceConfig& server) {
+  std::map<std::string, std::string> ids;
+  for (const std::string& line : files::entries_of(server.parameter("exports")))
+    ids.try_emplace(export_path_of(line), files::generated_export_id(line));
+  return ids;
+}
+
+std::vector<std::string> planned_exports(const PlannedPool& pool, const std::string& pool_id) {
+  std::vector<std::string> lines = pool.values("export");
+  for (std::string& line : lines) {
+    const std::string path = export_path_of(line);
+    if (const auto kept = pool.kept_identities.find(path); kept != pool.kept_identities.end())
+      line = files::with_export_id(line, kept->second);
+    else if (pool_id != kFixedPoolId && !is_whole_pool(line, pool.served_directory()))
+      line = files::with_export_id(line, files::export_id_for(pool_id + path));
+  }
+  return lines;
+}
+
+ShareList export_list(const ResourceConfig& server) {
+  auto ids = std::make_shared<std::map<std::string, std::string>>(export_ids_in(server));
+  const auto entry_for = [ids, directory = server.parameter("directory")](const std::string& line) {
+    if (is_whole_pool(line, directory)) return line;
+    const auto [id, is_new] = ids->try_emplace(export_path_of(line));
+    if (is_new) id->second = files::export_id_for(random_seed());
+    return files::with_export_id(line, id->second);
+  };
+  return {.key = "export",
+          .parameter = "exports",
+          .name_of = export_path_of,
+          .names_repeat = true,
+          .entry_for = entry_for,
+          .as_given = files::without_generated_id};
+}
+
 class NfsSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
@@ -41,17 +96,26 @@ class NfsSetup final : public TypeSetup {
     check_file_server(resource, parsed.problems, files::client_hosts(parsed.exports), review);
     for (const std::string& warning : files::export_warnings(parsed.exports)) review.warn("exports", warning);
     for (const files::NfsExport& entry : parsed.exports) {
+      if (entry.clients.empty()) continue;
       std::string clients;
       for (const files::NfsClient& client : entry.clients)
         append_item(clients, client.host.text + (client.may_write() ? " (read and write" : " (read") +
                                  (client.may_be_root() ? ", as root)" : ")"));
-      review.grant(entry.path + " is exported to " + clients);
+      const auto differs = [&first = entry.clients.front()](const files::NfsClient& client) {
+        return client.may_write() != first.may_write() || client.may_be_root() != first.may_be_root();
+      };
+      review.grant(entry.path + " is exported to " + clients +
+                   (std::ranges::any_of(entry.clients, differs) ? "; the first that matches a host applies" : ""));
     }
   }
 
-  ServiceKeys service() const override { return {"nfs", false, {"clients", "export"}, {"clients", "export"}}; }
+  ServiceKeys service() const override {
+    return {"nfs", false, {"clients", "export", "serial"}, {"clients", "export"}};
+  }
 
   Checked check_plan(const PlannedPool& pool) const override {
+    if (const std::string serial = pool.option("serial"); !serial.empty() && parse_number<std::int32_t>(serial) < 1)
+      return std::unexpected("serial: " + not_allowed(serial, "the number that hapair pool remove has printed"));
     for (const PlannedAddress& address : pool.addresses) {
       if (!exports_to_subnets(pool)) continue;
       if (address.prefix_length.empty())
@@ -74,23 +138,27 @@ class NfsSetup final : public TypeSetup {
       if (exports_to_subnets(pool)) append_item(clients, subnet_of(address.ip, std::stoi(address.prefix_length)), " ");
     }
     const bool has_datasets = !pool.zfs.empty() && !clients.empty();
+    const std::string id = pool.option("serial").empty() ? files::export_id_for(pool.seed) : pool.option("serial");
+    const std::string options = "rw,sync,no_subtree_check,fsid=" + id + (has_datasets ? ",crossmnt" : "");
     recipe.add("nfs", "ocf:hapair:nfs-server",
                {{"directory", in_json(pool.served_directory())},
                 {"clients", in_json(clients)},
-                {"options", has_datasets ? "\"rw,sync,no_subtree_check,fsid=1,crossmnt\"" : ""},
+                {"options", has_datasets || id != kFixedPoolId ? in_json(options) : ""},
                 {"ip", in_json(pool.address())},
                 {"netns", in_json(netns)},
-                {"exports", list_text(pool.values("export"))}});
+                {"exports", list_text(planned_exports(pool, id))}});
     add_addresses(recipe, "nfs", netns);
   }
 
-  std::vector<ShareList> share_lists(const ResourceConfig&) const override {
-    const auto path_of = [](const std::string& line) {
-      std::string_view rest = line;
-      return files::take_export_path(rest);
-    };
-    return {{.key = "export", .parameter = "exports", .name_of = path_of, .names_repeat = true},
-            client_list("clients", false)};
+  void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
+    if (!old.is("nfs-server") || !pool.option("serial").empty()) return;
+    const std::string options = old.parameter("options");
+    pool.options["serial"] = {options.empty() ? kFixedPoolId : files::value_of(options, "fsid")};
+    pool.kept_identities = export_ids_in(old);
+  }
+
+  std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers&) const override {
+    return {export_list(resource), client_list("clients", false)};
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,

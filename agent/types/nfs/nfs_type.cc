@@ -23,6 +23,24 @@ class NfsServer final : public FileServer {
   void add_needs(const ResourceConfig& resource, const PoolConfig& pool, std::set<Need>& needs) const override {
     add_routes(resource, pool, files::client_hosts(files::parse_exports(resource.settings()).exports), needs);
   }
+  Usages served_storage(const ResourceConfig& resource) const override {
+    Usages folders{{Usage::Kind::directory, resource.parameter("directory")}};
+    for (const files::NfsExport& entry : files::parse_exports(resource.settings()).exports) {
+      if (!entry.folder.empty()) folders.push_back({Usage::Kind::directory, entry.path});
+    }
+    return folders;
+  }
+  AccessList access(const ResourceConfig& resource) const override {
+    AccessList list;
+    for (const files::NfsExport& entry : files::parse_exports(resource.settings()).exports) {
+      for (const files::NfsClient& client : entry.clients) {
+        list[entry.path].push_back(grant_for(client.host, Grant::kRead | (client.may_write() ? Grant::kWrite : 0U) |
+                                                              (client.may_be_root() ? Grant::kRoot : 0U) |
+                                                              (client.keeps_ids() ? Grant::kOwnIds : 0U)));
+      }
+    }
+    return list;
+  }
   Lines early_modules(const ResourceConfig&) const override { return {"nfsd"}; }
   Lines exports(const ResourceConfig& resource) const override {
     Lines lines;
@@ -36,6 +54,12 @@ class ExportFs final : public ResourceType {
  public:
   using ResourceType::ResourceType;
   Usages usages(const ResourceConfig&) const override { return {}; }
+  Usages served_storage(const ResourceConfig& resource) const override {
+    Usages folders;
+    for (std::string& path : files::split_trimmed(resource.parameter("directory"), " "))
+      folders.push_back({Usage::Kind::directory, std::move(path)});
+    return folders;
+  }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     if (("," + resource.parameter("options") + ",").contains(",async,")) return CacheFinding{kAsyncExport};

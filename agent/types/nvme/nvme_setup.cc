@@ -68,9 +68,9 @@ class NvmeSetup final : public BlockSetup {
     keep(old.parameter("nqn"), block::parse_nvme_target(old.settings()), old.parameter("uuid"), pool);
   }
 
-  std::vector<ShareList> share_lists(const ResourceConfig& resource) const override {
+  std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {
     if (!resource.is("nvme-target")) return {};
-    return lists_of(block::parse_nvme_target(resource.settings()), "namespaces", "hosts", "uuid");
+    return lists_of(block::parse_nvme_target(resource.settings()), "namespaces", "hosts", "uuid", used);
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,

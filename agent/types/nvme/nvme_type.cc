@@ -11,6 +11,7 @@ class NvmetNamespace final : public ResourceType {
   Usages usages(const ResourceConfig& resource) const override {
     return {{Usage::Kind::device, resource.parameter("backing_path")}};
   }
+  Usages served_storage(const ResourceConfig& resource) const override { return usages(resource); }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     const std::string path = resource.parameter("backing_path");

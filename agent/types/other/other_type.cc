@@ -64,6 +64,20 @@ class MdArray final : public ResourceType {
   }
 };
 
+class EncryptedDevice final : public ResourceType {
+ public:
+  using ResourceType::ResourceType;
+
+  Usages usages(const ResourceConfig& resource) const override {
+    return {{Usage::Kind::device, resource.parameter("encrypted_dev")}};
+  }
+  Usages provided_storage(const ResourceConfig& resource) const override {
+    return {{Usage::Kind::device, "/dev/mapper/" + resource.parameter("crypt_dev")}};
+  }
+  bool in_kernel(const ResourceConfig&) const override { return true; }
+  CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+};
+
 class BlockDeviceCheck final : public ResourceType {
  public:
   using ResourceType::ResourceType;
@@ -85,8 +99,7 @@ Types other_types() {
   static const MdArray kMdRaid({.name = "mdraid", .software = {{Need::Kind::program, "mdadm", "mdadm"}}});
   static const MdArray kRaid1({.name = "Raid1"});
   static const BlockDeviceCheck kBlockDevice({.name = "block-device"});
-  static const PlainType kCrypt({.name = "crypt"}, PlainType::Runs::in_kernel,
-                                {{Usage::Kind::device, "encrypted_dev"}});
+  static const EncryptedDevice kCrypt({.name = "crypt"});
   const auto in_kernel = [](std::string_view name) {
     return PlainType({.name = name}, PlainType::Runs::in_kernel, {});
   };

@@ -7,12 +7,31 @@
 #include <array>
 #include <cstdint>
 #include <nlohmann/json.hpp>
+#include <random>
 
+#include "agent/base/os/text.h"
+#include "ccm/base/escape.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
 
+std::string random_seed() {
+  std::random_device source;
+  return fmt::format("{:08x}{:08x}{:08x}{:08x}", source(), source(), source(), source());
+}
+
+Checked check_encoding(std::string_view text) {
+  for (std::size_t at = 0; at < text.size(); at += utf8_length(text, at)) {
+    if (utf8_length(text, at) == 0)
+      return std::unexpected(fmt::format("byte {} is not UTF-8; set the terminal or the script to UTF-8", at + 1));
+  }
+  return {};
+}
+
+bool is_volume_name(std::string_view text) { return letters_and(text, "._+-") && text.find_first_of(".-") != 0; }
+
 Taken<std::string> take_path(std::string_view text) {
+  if (const Checked encoded = check_encoding(text); !encoded) return std::unexpected(encoded.error());
   const bool plain = text.starts_with('/') && text.find_first_of("\n\r") == std::string_view::npos;
   if (!plain) return std::unexpected(not_allowed(text, "an absolute path"));
   return std::string(text);

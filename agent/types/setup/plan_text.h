@@ -13,6 +13,13 @@ template <class T>
 using Taken = std::expected<T, std::string>;
 using Checked = Taken<void>;
 Taken<std::string> take_path(std::string_view text);  // absolute
+// A text that no other call returns, on any node.
+std::string random_seed();
+// Refuses text that is not UTF-8, which a configuration cannot hold. The error does not show the text.
+Checked check_encoding(std::string_view text);
+// Whether this can be the name of a volume, a group or a dataset. The resource agents use such names without quotes.
+bool is_volume_name(std::string_view text);
+
 Checked about_key(const std::string& key, const auto& taken) {
   return taken ? Checked() : std::unexpected(key + ": " + taken.error());
 }

@@ -1,4 +1,4 @@
-// A pool as `hapair init` and `hapair pool add` plan it, and the resources that its types add for it. Pure.
+// A pool as `hapair init` and `hapair pool add` plan it, and the resources that its types add for it.
 #pragma once
 
 #include <map>
@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 #include "agent/storage/usage.h"
+#include "agent/types/setup/plan_text.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -33,6 +34,8 @@ struct PlannedPool {
   bool verify_partner = true;  // on the link of a new DRBD resource
   bool reserved = false;
   std::map<std::string, std::vector<std::string>> options;  // the values of the service's own keys
+  std::string seed = random_seed();                         // of the identities that clients know it by
+  std::map<std::string, std::string> kept_identities;       // of its earlier disks or exports, by path
 
   [[nodiscard]] std::vector<std::string> values(const std::string& key) const {
     return options.contains(key) ? options.at(key) : std::vector<std::string>();

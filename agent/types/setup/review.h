@@ -1,6 +1,7 @@
 // What the types find wrong with the resources of one configuration.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include "agent/types/pool_config.h"
@@ -9,16 +10,23 @@
 
 namespace hapair::cli {
 
+enum class ReviewDepth : std::uint8_t {
+  file,     // waits for no program and no name server, so hapaird can do it
+  planned,  // also looks up the clients' names
+  node,     // also asks this node's programs and kernel
+};
+
 struct Review {
   const ccm::PairConfig& pair;
   const ccm::ConfigSource& source;
   std::vector<std::string> own_files;  // those that hapair needs on this node
-  bool on_node;                        // this node's files and kernel are checked too, and not only the configuration
+  ReviewDepth depth;
   const agent::PoolConfig* pool = nullptr;  // of the current resource
   std::string key{};                        // the configuration key of its parameters
   CheckFindings found{};
   std::map<std::string, std::string> first_users{};
 
+  [[nodiscard]] bool on_node() const { return depth == ReviewDepth::node; }
   // An empty `text` is ignored. An empty `parameter` means the whole resource.
   void problem(const std::string& parameter, const std::string& text) { add(found.problems, parameter, text); }
   void warn(const std::string& parameter, const std::string& text) { add(found.warnings, parameter, text); }

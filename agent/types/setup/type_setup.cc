@@ -1,7 +1,11 @@
 #include "agent/types/setup/type_setup.h"
 
 #include <fmt/core.h>
+#include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "agent/storage/pool_disks.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/resource_type.h"
 
 namespace hapair::cli {
@@ -9,6 +13,25 @@ namespace hapair::cli {
 #define HAPAIR_TYPES(folder) const TypeSetup& folder##_setup();
 #include "agent/types/folders.inc"
 #undef HAPAIR_TYPES
+
+namespace {
+
+bool has_planned_storage(const PoolConfig& old, const PlannedPool& pool) {
+  using Kind = agent::Usage::Kind;
+  const agent::Usages usages = agent::usages_in({old});
+  const auto drbd = std::ranges::find(usages, Kind::replica, &agent::Usage::kind);
+  if ((drbd == usages.end()) != pool.drbd.empty()) return false;
+  if (drbd != usages.end() && !agent::same_device(drbd->name, pool.drbd) &&
+      old.resources.front().parameter("disk") != pool.drbd)
+    return false;
+  if (!pool.zfs.empty() && !pool.is_block) return std::ranges::count(usages, pool.storage()) > 0;
+  // A new DRBD device gets its number from the pool's place in the list.
+  if (drbd != usages.end() && pool.device == pool.drbd_device) return true;
+  const auto first = std::ranges::find(usages, Kind::device, &agent::Usage::kind);
+  return first != usages.end() && agent::same_device(first->name, pool.block_device());
+}
+
+}  // namespace
 
 const std::vector<const TypeSetup*>& type_setups() {
   static const std::vector<const TypeSetup*> kSetups{
@@ -27,8 +50,8 @@ const TypeSetup* setup_of(std::string_view service) {
 }
 
 CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
-                          const std::string& state_dir, bool on_node) {
-  Review review{pair, source, {source.file(), pair.key_file, pair.run_dir, state_dir}, on_node};
+                          const std::string& state_dir, ReviewDepth depth) {
+  Review review{pair, source, {source.file(), pair.key_file, pair.run_dir, state_dir}, depth};
   for (std::size_t p = 0; p < pools.size(); ++p) {
     review.pool = &pools[p];
     for (std::size_t r = 0; r < pools[p].resources.size(); ++r) {
@@ -36,7 +59,7 @@ CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& po
       for (const TypeSetup* setup : type_setups()) setup->check(pools[p].resources[r], review);
     }
   }
-  for (const PreparationStep& step : on_node ? pending_preparation(pair, pools) : Steps()) {
+  for (const PreparationStep& step : review.on_node() ? pending_preparation(pair, pools) : Steps()) {
     if (step.urgent) review.found.warnings.push_back("run hapair prepare, to " + step.what);
   }
   return review.found;
@@ -69,12 +92,38 @@ std::string pool_text(Recipe recipe) {
                      in_json(recipe.pool.name), in_json(recipe.pool.home), comma_lines(recipe.resources));
 }
 
-void keep_identity(const PoolConfig& old, PlannedPool& pool) {
+bool is_same_recipe(const std::string& old_entry, const std::string& entry) {
+  nlohmann::json old = nlohmann::json::parse(old_entry);
+  for (nlohmann::json& resource : old.at("resources")) {
+    if (resource.at("type") != "ocf:heartbeat:Filesystem") continue;
+    resource["type"] = "ocf:hapair:filesystem";
+    nlohmann::json& parameters = resource["parameters"];
+    if (!parameters.is_object()) continue;
+    parameters.erase("force_unmount");
+    if (parameters.contains("options") && parameters["options"] == "dirsync") parameters.erase("options");
+  }
+  return old == nlohmann::json::parse(entry);
+}
+
+bool keep_identity(const PoolConfig& old, PlannedPool& pool) {
+  const bool same_storage = has_planned_storage(old, pool);
   for (const ResourceConfig& resource : old.resources) {
     for (const TypeSetup* setup : type_setups()) {
-      if (setup->service().name.empty() || setup->service().name == pool.service) setup->keep_identity(resource, pool);
+      const std::string_view service = setup->service().name;
+      if (service.empty() || (same_storage && service == pool.service)) setup->keep_identity(resource, pool);
     }
   }
+  return same_storage;
+}
+
+std::string identity_settings(const PoolConfig& old) {
+  const TypeSetup* setup = setup_of(agent::service_of(old).service);
+  if (setup == nullptr) return {};
+  PlannedPool pool;
+  for (const ResourceConfig& resource : old.resources) setup->keep_identity(resource, pool);
+  if (pool.option("serial").empty()) return {};
+  return (pool.option("target").empty() ? "" : "target=" + pool.option("target") + ",") +
+         "serial=" + pool.option("serial");
 }
 
 ClientHelp client_help(const PoolConfig& pool) {

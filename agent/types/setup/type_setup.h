@@ -1,4 +1,4 @@
-// What only `hapair` needs to know about the types of one folder: their checks, their preparation, their recipe and the
+// The checks of the types of one folder, and what only `hapair` needs: their preparation, their recipe and the
 // commands for their clients. A folder overrides what it has.
 #pragma once
 
@@ -37,7 +37,7 @@ struct ClientHelp {
 // What each folder in folders.inc returns from its function FOLDER_setup().
 class TypeSetup {
  public:
-  // These six are called for every resource and pool, also those of other types.
+  // These seven are called for every resource and pool, also those of other types.
   virtual void check(const ResourceConfig&, Review&) const {}
   // Adds the steps that this node still needs.
   virtual void prepare(const ccm::PairConfig&, const agent::PoolList&, Steps&) const {}
@@ -46,6 +46,8 @@ class TypeSetup {
   virtual void create_storage(const ResourceConfig&, NewStorage&) const {}
   // Grows the running resource's layer. It never shrinks, and can be repeated.
   [[nodiscard]] virtual Checked grow(const ResourceConfig&, Growth&) const { return {}; }
+  // Files that it needs although no parameter names them. An error says which this node cannot find out now.
+  [[nodiscard]] virtual Taken<std::vector<std::string>> implied_files(const ResourceConfig&) const { return {}; }
   virtual void add_resources(Recipe&) const {}  // those that precede the service's
 
   // The rest is called only for the pools of this service; keep_identity() also for all pools, if it has none.
@@ -55,7 +57,9 @@ class TypeSetup {
   // Takes what clients know the pool by from a resource that it had before, unless the operator has given that.
   virtual void keep_identity(const ResourceConfig&, PlannedPool&) const {}
   // Called for hapair's own resources of this service.
-  [[nodiscard]] virtual std::vector<ShareList> share_lists(const ResourceConfig&) const { return {}; }
+  [[nodiscard]] virtual std::vector<ShareList> share_lists(const ResourceConfig&, const UsedNumbers&) const {
+    return {};
+  }
   // Called for each resource until one has commands. There is at least one address.
   [[nodiscard]] virtual ClientHelp client_help(const ResourceConfig&, const PoolConfig&,
                                                const std::vector<std::string>& /*addresses*/) const {
@@ -72,7 +76,7 @@ const TypeSetup* setup_of(std::string_view service);
 
 // The following ask all types.
 CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
-                          const std::string& state_dir, bool on_node);
+                          const std::string& state_dir, ReviewDepth depth);
 // The steps that are still needed. Changes nothing.
 Steps pending_preparation(const ccm::PairConfig& pair, const agent::PoolList& pools);
 // Carry these out only once hapaird runs with `pools`.
@@ -80,7 +84,13 @@ Steps pending_cleanup(const agent::PoolList& pools);
 NewStorage new_storage(const PoolConfig& pool, const std::string& disk, std::uint64_t bytes);
 // The pool's entry in hapair.json.
 std::string pool_text(Recipe recipe);
-void keep_identity(const PoolConfig& old, PlannedPool& pool);
+// Whether an earlier release would have written `old_entry` where this one writes `entry`. Both are JSON.
+bool is_same_recipe(const std::string& old_entry, const std::string& entry);
+// Clients must not take other storage for the old one. Returns false if the service gets a new identity for that
+// reason.
+bool keep_identity(const PoolConfig& old, PlannedPool& pool);
+// The settings that give a new pool the identity of `old`, such as "target=NAME,serial=TEXT". May be empty.
+std::string identity_settings(const PoolConfig& old);
 ClientHelp client_help(const PoolConfig& pool);
 
 }  // namespace hapair::cli

@@ -87,17 +87,31 @@ void apply_stray_options(const std::string& entry, SmbShare& share, SmbServer& s
   const std::string name = entry.substr(0, entry.find('('));
   const std::vector<std::string> options = split_trimmed(entry.substr(name.size()), "(),");
   if (std::ranges::count(options, "ro") + std::ranges::count(options, "rw") > 0) return;
-  const std::vector<std::string> words = split_trimmed(in_lower_case(name), " \t,[]{}");
+  const std::vector<std::string> words = split_trimmed(in_lower_case(name), " \t,:[]{}");
   const auto has = [&words](std::initializer_list<std::string_view> strays) {
     return std::ranges::find_first_of(words.begin() + 1, words.end(), strays.begin(), strays.end()) != words.end();
   };
-  const bool read_only = has({"ro", "-ro", "readonly", "read-only"});
+  const bool read_only = has({"ro", "-ro", "readonly", "read-only", "read_only"}) || (has({"read"}) && has({"only"}));
+  if (!read_only && !share.writers.empty())
+    server.problems.push_back(
+        {"shares", shown(entry) + ": writer= alone lets every user write; add ro, as in docs(ro,writer=bob)", true});
   if (!read_only && !has({"rw", "hidden", "#"}) && !name.contains('=')) return;
   share.read_only = read_only;
   share.hidden |= has({"hidden"});
   server.problems.push_back(
       {"shares",
        shown(entry) + ": options belong in parentheses, as in docs(ro); if this is its name, add (rw) or (ro)", true});
+}
+
+// Only the accounts of a domain have spaces in their names, as in "@Domain Users".
+void check_account_names(const std::string& entry, const SmbShare& share, SmbServer& server) {
+  for (const auto* names : {&share.users, &share.writers}) {
+    for (const std::string& name : *names) {
+      if (server.realm.empty() ? name.contains(' ') : name.contains(" @"))
+        server.problems.push_back(
+            {"shares", shown(entry) + ": " + shown(name) + " is taken for one name; write user=alice,user=bob", true});
+    }
+  }
 }
 
 void parse_shares(const Settings& settings, SmbServer& server) {
@@ -108,6 +122,7 @@ void parse_shares(const Settings& settings, SmbServer& server) {
       share = std::unexpected("another share has this name, and SMB ignores case; rename one");
     if (share) {
       apply_stray_options(entry, *share, server);
+      check_account_names(entry, *share, server);
       server.shares.push_back(std::move(*share));
     } else {
       server.problems.push_back({"shares", shown(entry) + ": " + share.error()});

@@ -55,7 +55,7 @@ class SmbSetup final : public TypeSetup {
     if (!member) add_addresses(recipe, "smb", netns);
   }
 
-  std::vector<ShareList> share_lists(const ResourceConfig&) const override {
+  std::vector<ShareList> share_lists(const ResourceConfig&, const UsedNumbers&) const override {
     const auto name_of = [](const std::string& entry) {
       return std::string(trimmed(entry.substr(0, entry.find_first_of(":("))));
     };

@@ -1,4 +1,5 @@
 // hapair's SMB server.
+#include <algorithm>
 #include "agent/types/files/file_server.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/escape.h"
@@ -28,6 +29,30 @@ class SmbServer final : public FileServer {
     if (!resource.parameter("realm").empty()) needs.insert({Need::Kind::program, "winbindd", "winbind libnss-winbind"});
     if (!resource.parameter("include").empty()) needs.insert({Need::Kind::file, resource.parameter("include")});
     add_routes(resource, pool, files::parse_smb_server(resource.settings()).clients, needs);
+  }
+  Usages served_storage(const ResourceConfig& resource) const override {
+    const std::string directory = resource.parameter("directory");
+    Usages folders{{Usage::Kind::directory, directory}};
+    for (const files::SmbShare& share : files::parse_smb_server(resource.settings()).shares)
+      folders.push_back({Usage::Kind::directory, directory + "/" + share.folder});
+    return folders;
+  }
+  AccessList access(const ResourceConfig& resource) const override {
+    const files::SmbServer server = files::parse_smb_server(resource.settings());
+    AccessList list;
+    for (const files::ClientHost& host : server.clients.empty() ? std::vector{files::ClientHost()} : server.clients)
+      list["the server"].push_back(grant_for(host, Grant::kConnect));
+    for (const files::SmbShare& share : server.shares) {
+      const unsigned rights = Grant::kRead | (share.read_only ? 0U : Grant::kWrite);
+      std::vector<Grant>& grants =
+          list["the share " + share.name + (share.folder == share.name ? "" : " (" + share.folder + ")")];
+      for (const std::string& name : share.writers) grants.push_back({name, name + "=", Grant::kRead | Grant::kWrite});
+      for (const std::string& name : share.users) {
+        if (std::ranges::count(share.writers, name) == 0) grants.push_back({name, name + "=", rights});
+      }
+      if (share.users.empty()) grants.push_back({"every user", "", rights});
+    }
+    return list;
   }
   Lines exports(const ResourceConfig& resource) const override {
     Lines lines;

@@ -3,6 +3,8 @@
 #include <unistd.h>
 #include <algorithm>
 #include "agent/base/os/folders.h"
+#include "agent/base/os/run_to_end.h"
+#include "agent/base/os/text.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 
@@ -116,6 +118,33 @@ Checked expand_zfs_pool(const std::string& pool, Growth& growth) {
 
 class ZfsSetup final : public TypeSetup {
  public:
+  void check(const ResourceConfig& resource, Review& review) const override {
+    const std::string pool = resource.parameter("pool");
+    if (!resource.is("ZFS") || pool.empty()) return;
+    if (!is_volume_name(pool) && !letters_and(pool, "._:"))
+      review.problem("pool", not_allowed(pool, "the name of a ZFS pool, such as tank"));
+    if (std::ranges::count(agent::usages_in({*review.pool}), "/dev/zvol/" + pool, &agent::Usage::name) > 0)
+      review.problem("", fmt::format("/dev/zvol/{0} is not a volume; name one, such as /dev/zvol/{0}/data", pool));
+  }
+
+  Taken<std::vector<std::string>> implied_files(const ResourceConfig& resource) const override {
+    constexpr std::string_view kFileScheme = "file://";
+    const std::string pool = resource.parameter("pool");
+    if (!resource.is("ZFS")) return {};
+    const agent::ProcessResult listed = agent::is_zfs_pool_imported(pool)
+                                            ? agent::run_tool({"zfs", "get", "-H", "-r", "-t", "filesystem,volume",
+                                                               "-o", "value", "keylocation", "--", pool},
+                                                              std::chrono::seconds(60))
+                                            : agent::ProcessResult();
+    if (!listed.succeeded() || listed.out.empty())
+      return std::unexpected("the keys of the ZFS pool " + pool + ", if it has any: it is not imported");
+    std::vector<std::string> keys;
+    for (const std::string& location : parts_of(listed.out, '\n')) {
+      if (location.starts_with(kFileScheme)) keys.push_back(location.substr(kFileScheme.size()));
+    }
+    return keys;
+  }
+
   void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
     const auto names = values_in(pools, "pool", [](const ResourceConfig& each) { return each.is("ZFS"); });
     if (names.empty()) return;

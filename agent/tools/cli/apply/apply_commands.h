@@ -18,7 +18,8 @@ Exit apply_request(const Common& common, const PairContact& pair, const std::exp
 void add_apply(CommandLine& line);
 void add_join(CommandLine& line);
 void add_share(CommandLine& line);
-void add_backup(CommandLine& line);  // and restore
+void add_backup(CommandLine& line);
+void add_restore(CommandLine& line);
 // These add `grow`, and `add` and `remove`, to the group `hapair pool`.
 void add_pool_grow(CommandLine& line, arguments::Command group);
 void add_pool_edits(CommandLine& line, arguments::Command group);

@@ -23,7 +23,10 @@ static_assert(sizeof(BackupHeader) == 20 && std::endian::native == std::endian::
 
 std::string encode_backup(const Backup& backup) {
   std::string content;
-  nlohmann::json::to_cbor({{"configuration", backup.configuration}, {"nodes", backup.nodes}}, content);
+  nlohmann::json members{{"configuration", backup.configuration}, {"nodes", backup.nodes}};
+  if (!backup.attributes.empty()) members["attributes"] = backup.attributes;
+  if (!backup.left_out.empty()) members["left_out"] = backup.left_out;
+  nlohmann::json::to_cbor(members, content);
   const auto header = std::bit_cast<std::array<char, sizeof(BackupHeader)>>(
       BackupHeader{.content_bytes = static_cast<std::uint32_t>(content.size()),
                    .checksum = crc32c(std::as_bytes(std::span(content)))});
@@ -43,6 +46,8 @@ std::expected<Backup, std::string> decode_backup(std::string_view bytes) try {
   const nlohmann::json content = nlohmann::json::from_cbor(bytes);
   Backup backup{content.at("configuration").get<std::string>()};
   content.at("nodes").get_to(backup.nodes);
+  if (content.contains("attributes")) content["attributes"].get_to(backup.attributes);
+  if (content.contains("left_out")) content["left_out"].get_to(backup.left_out);
   if (backup.nodes.size() != 2) return std::unexpected("it does not have two nodes");
   return backup;
 } catch (const nlohmann::json::exception&) {

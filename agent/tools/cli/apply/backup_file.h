@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <expected>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 
@@ -17,11 +18,22 @@ namespace hapair::cli {
 
 inline constexpr std::size_t kMaxBackupBytes = std::size_t{16} << 20U;
 
+struct FileAttributes {
+  unsigned mode = 0600;
+  std::string user;
+  std::string group;
+  bool operator==(const FileAttributes&) const = default;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileAttributes, mode, user, group)
+
 struct Backup {
   using Files = std::map<std::string, std::string>;  // the contents by path
 
   std::string configuration;             // describes both nodes
   std::map<std::string, Files> nodes{};  // by node: its key, and the other files that the configuration names
+  // These two are by node and path. They are missing if they are empty, and 0.4.0 neither writes nor reads them.
+  std::map<std::string, std::map<std::string, FileAttributes>> attributes{};
+  std::map<std::string, std::map<std::string, std::string>> left_out{};  // why
 
   bool operator==(const Backup&) const = default;
 };

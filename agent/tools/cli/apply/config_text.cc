@@ -43,6 +43,21 @@ TextPath parent_of(TextPath path) {
 
 }  // namespace
 
+ConfigText::ConfigText(std::string text) : text_(std::move(text)) {
+  const auto is_bare_feed = [](char before, char c) { return c == '\n' && before != '\r'; };
+  uses_crlf_ = text_.contains("\r\n") && std::ranges::adjacent_find(text_, is_bare_feed) == text_.end();
+}
+
+std::string ConfigText::text() const {
+  if (!uses_crlf_) return text_;
+  std::string text;
+  for (const char c : text_) {
+    if (c == '\n' && !text.ends_with('\r')) text += '\r';
+    text += c;
+  }
+  return text;
+}
+
 std::vector<ConfigText::Item> ConfigText::items_in(std::size_t container) const {
   std::vector<Item> items;
   const bool object = text_.at(container) == '{';
@@ -78,6 +93,14 @@ std::optional<ConfigText::Item> ConfigText::find(const TextPath& path) const {
 std::string ConfigText::value(const TextPath& path) const {
   const auto item = find(path);
   return item ? text_.substr(item->value, item->end - item->value) : "";
+}
+
+std::vector<std::string> ConfigText::values(const TextPath& list) const {
+  const auto container = find(list);
+  std::vector<std::string> texts;
+  for (const Item& item : container ? items_in(container->value) : std::vector<Item>())
+    texts.push_back(text_.substr(item.value, item.end - item.value));
+  return texts;
 }
 
 std::string ConfigText::member(const TextPath& path) const {

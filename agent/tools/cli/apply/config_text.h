@@ -16,12 +16,15 @@ using TextPath = std::vector<std::string>;
 // The text must be syntactically valid, and remains so if the inserted values are.
 class ConfigText {
  public:
-  explicit ConfigText(std::string text) : text_(std::move(text)) {}
+  explicit ConfigText(std::string text);
 
-  [[nodiscard]] const std::string& text() const { return text_; }
+  // If each line of the original ended with CR LF, so does each new one.
+  [[nodiscard]] std::string text() const;
   [[nodiscard]] bool has(const TextPath& path) const { return find(path).has_value(); }
   // The value's text; empty if the path does not exist.
   [[nodiscard]] std::string value(const TextPath& path) const;
+  // The text of each item of a list, in one pass.
+  [[nodiscard]] std::vector<std::string> values(const TextPath& list) const;
   // The member with its key and comments, on lines of its own and without a comma.
   [[nodiscard]] std::string member(const TextPath& path) const;
 
@@ -51,6 +54,7 @@ class ConfigText {
   void insert_last(const TextPath& path, const std::string& text);
 
   std::string text_;
+  bool uses_crlf_ = false;
 };
 
 }  // namespace hapair::cli

@@ -26,6 +26,7 @@ std::expected<control::v1::PoolStatus, std::string> pool_to_grow(const Common& c
     return std::unexpected(name + " grows only while it is served; see hapair status");
   if (pool->configuration_differs())
     return std::unexpected("the nodes configure " + name + " differently; see hapair health");
+  if (const auto checked = pool_for_growth(common, name); !checked) return std::unexpected(checked.error());
   return pool;
 }
 

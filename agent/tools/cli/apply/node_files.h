@@ -35,6 +35,8 @@ std::optional<agent::AgentConfig> active_config(const Common& common, const char
 
 // Holds the fingerprint of the configuration that was last installed.
 inline std::string applied_record(const Common& common) { return common.config + ".applied"; }
+// Exists while a restore that began on this node is unfinished. It holds the backup's checksum.
+inline std::string restore_marker(const Common& common) { return common.config + ".restoring"; }
 // Holds this node's name, which selects its section of the configuration.
 std::string node_name_file(const Common& common);
 

@@ -1,25 +1,20 @@
 #include "agent/tools/cli/apply/node_growth.h"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include "agent/core/model/transitions.h"
+#include "agent/rules/config_rules.h"
 #include "agent/storage/member_search.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/needs.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/reservation/disk_refresh.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
 namespace {
-
-std::expected<PoolConfig, std::string> running_pool(const Common& common, const std::string& name) {
-  const auto config = active_config(common, "hapaird");
-  for (const PoolConfig& pool : config ? config->pools : agent::PoolList()) {
-    if (pool.name.view() == name) return pool;
-  }
-  return std::unexpected("hapaird does not run with the pool " + name);
-}
 
 agent::Members disk_at(const std::string& path) {
   const auto device = agent::BlockDevice::at(path);
@@ -48,6 +43,24 @@ std::vector<agent::Members> lowest_disks(const PoolConfig& pool) {
 
 }  // namespace
 
+std::expected<PoolConfig, std::string> pool_for_growth(const Common& common, const std::string& name) {
+  const auto config = active_config(common, "hapaird");
+  for (std::size_t i = 0; config && i < config->pools.size(); ++i) {
+    if (config->pools[i].name.view() != name) continue;
+    // Another pool's problem must not keep this one full.
+    const agent::RuleFindings rules =
+        agent::check_rules(*config, {.members = agent::ask_tools(agent::usages_in(config->pools)).members});
+    for (const agent::Conflict& conflict : rules.conflicts) {
+      if (conflict.earlier.resource && conflict.earlier.resource->pool == i) return std::unexpected(conflict.text);
+    }
+    for (const std::string& problem : rules.found.problems) {
+      if (problem.contains(fmt::format(": pools[{}].", i))) return std::unexpected(agent::sentence_of(problem));
+    }
+    return config->pools[i];
+  }
+  return std::unexpected("hapaird does not run with the pool " + name);
+}
+
 std::expected<control::v1::PoolStatus, std::string> state_of_pool(const Common& common, const std::string& name) {
   control::v1::Request request;
   request.mutable_status();
@@ -60,7 +73,7 @@ std::expected<control::v1::PoolStatus, std::string> state_of_pool(const Common& 
 }
 
 std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, const std::string& pool) {
-  const auto config = running_pool(common, pool);
+  const auto config = pool_for_growth(common, pool);
   if (!config) return std::unexpected(config.error());
   std::vector<agent::BlockDevice> seen;
   std::uint64_t bytes = 0;
@@ -78,7 +91,7 @@ std::expected<std::uint64_t, std::string> rescan_pool(const Common& common, cons
 }
 
 std::expected<std::vector<std::string>, std::string> grow_pool(const Common& common, const Delivery& delivery) {
-  const auto pool = running_pool(common, delivery.pool);
+  const auto pool = pool_for_growth(common, delivery.pool);
   if (!pool) return std::unexpected(pool.error());
   // Each layer is safe if the pool moves after this.
   const auto state = state_of_pool(common, delivery.pool);

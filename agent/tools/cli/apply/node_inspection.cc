@@ -10,12 +10,15 @@
 #include "agent/health/file_watch.h"
 #include "agent/health/hold_list.h"
 #include "agent/health/readiness/need_check.h"
+#include "agent/rules/change_rules.h"
+#include "agent/rules/fence_option_rules.h"
 #include "agent/tools/cli/apply/config_text.h"
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
@@ -115,11 +118,36 @@ void check_link_addresses(const agent::AgentConfig& next, NodePlan& plan) {
   }
 }
 
-void check_delivery(const Delivery& delivery, const agent::AgentConfig& next, NodePlan& plan) {
-  for (const std::string& file : missing_password_files(next)) {
+// What hapaird runs with, or else what it would start with. Empty on a new node.
+std::optional<agent::AgentConfig> previous_config(const Common& common, const NodePlan& plan) {
+  if (plan.activation != Activation::start) return active_config(common, "hapaird");
+  auto installed = agent::load_agent_config(common.config);
+  return installed ? std::optional(std::move(*installed)) : std::nullopt;
+}
+
+// After an edit, the file of a node that does not run may have a new disk already.
+void plan_shared_disks(const std::vector<agent::ServedStorage::SharedDisk>& disks,
+                       const std::optional<agent::AgentConfig>& previous, NodePlan& plan) {
+  const agent::Usages used =
+      previous && plan.activation != Activation::start ? agent::usages_in(previous->pools) : agent::Usages();
+  for (const auto& disk : disks)
+    plan.shared_disks[disk.path] = {disk.identity, disk.sectors,
+                                    std::ranges::count(used, disk.path, &agent::Usage::name) == 0};
+}
+
+void check_delivery(const Common& common, const Delivery& delivery, const agent::AgentConfig& next, NodePlan& plan) {
+  for (const std::string& file : agent::missing_password_files(next)) {
     if (delivery.secrets.contains(file)) plan.needs_secrets.push_back(file);
   }
-  CheckFindings found = check_node(next, plan.needs_secrets).found;
+  NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets});
+  const auto previous = previous_config(common, plan);
+  plan_shared_disks(checked.shared_disks, previous, plan);
+  if (previous) {
+    agent::ChangeFindings change = agent::check_change(*previous, next);
+    std::ranges::move(change.problems, std::back_inserter(plan.problems));
+    plan.notes = std::move(change.notes);
+  }
+  CheckFindings& found = checked.found;
   std::ranges::move(found.problems, std::back_inserter(plan.problems));
   for (std::string& warning : found.warnings) {
     if (!warning.starts_with("run hapair prepare")) plan.warnings.push_back(std::move(warning));
@@ -174,7 +202,6 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   plan_key_changes(*active, next, plan);
   plan_pool_changes(*active, next, *status, plan);
   plan_holds(*active, next, *status, plan);
-  std::ranges::move(agent::widened_access(active->pools, next.pools), std::back_inserter(plan.problems));
   const agent::ConfigChange change = agent::change_between(*active, next);
   if (change.forbidden) plan.problems.push_back(change.by_restart.back());
   // An adopted ccmd may have no accepted copy. It then has the settings that hapaird started with.
@@ -193,7 +220,7 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
   const agent::AgentConfig& next = *staged.config();
   plan_activation(common, next, plan);
   plan_key(delivery, next, plan.activation != Activation::start, plan);
-  check_delivery(delivery, next, plan);
+  check_delivery(common, delivery, next, plan);
   for (const PreparationStep& step : pending_preparation(next.pair, next.pools)) plan.preparation.push_back(step.what);
   const auto record = read_file(applied_record(common), 1024);
   plan.was_applied = record.has_value();
@@ -210,16 +237,21 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
   return plan;
 }
 
-std::vector<std::string> unready_changed_pools(const Common& common, const agent::AgentConfig& next) {
+std::vector<std::string> unready_changed_pools(const Common& common, const agent::AgentConfig& next, bool prepared) {
   const auto active = active_config(common, "hapaird");
   std::vector<std::string> reasons;
   for (const agent::PoolConfig& pool : next.pools) {
-    const std::vector<agent::Need> needs = agent::needs_of(pool);
+    std::vector<agent::Need> needs = agent::needs_of(pool);
+    // A later layer hides these from the readiness checks.
+    for (const std::string& path : agent::plain_disks(pool)) {
+      if (std::ranges::count(needs, path, &agent::Need::name) == 0) needs.push_back({agent::Need::Kind::disk, path});
+    }
     const bool unchanged = active && pool_document(*active, pool.name) == pool_document(next, pool.name);
     if (unchanged || needs.empty() || next.places.daemon_program.empty()) continue;
     for (const agent::ReadinessGap& gap :
          agent::gaps_in(agent::run_to_end(agent::readiness_call(next.places.daemon_program, needs)))) {
-      if (gap.blocks) reasons.push_back(pool.name.text() + " could not start: " + gap.text);
+      if (gap.blocks && (prepared || gap.command != agent::kPrepareCommand))
+        reasons.push_back(pool.name.text() + " could not start: " + gap.text);
     }
   }
   return reasons;

@@ -14,8 +14,9 @@ NodeIdentity identify_node(const Common& common);
 NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedConfig& staged);
 // Fills in what the daemons must do to run `next`.
 void plan_activation(const Common& common, const agent::AgentConfig& next, NodePlan& plan);
-// Why new or changed pools could not start here.
-std::vector<std::string> unready_changed_pools(const Common& common, const agent::AgentConfig& next);
+// Why new or changed pools could not start here. Unless it is `prepared`, what hapair prepare would add does not count.
+std::vector<std::string> unready_changed_pools(const Common& common, const agent::AgentConfig& next,
+                                               bool prepared = true);
 
 std::vector<std::string> new_mailbox_disks(const Common& common, const agent::AgentConfig& next);
 

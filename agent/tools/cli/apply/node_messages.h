@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "agent/tools/cli/apply/backup_file.h"
 #include "agent/tools/cli/setup/node_survey.h"
 
 namespace hapair::cli {
@@ -32,9 +33,13 @@ enum class ApplyStep : std::uint8_t {
   release_partner,  // ends that hold
   rescan,           // answers the size of a pool's disks
   grow,             // answers a list of sentences
-  collect,          // answers the files for a backup
+  collect,          // answers the files for a backup, as 0.4.0 reads them
   check_fresh,      // fails if a backup may not be restored here
   restore,          // writes the key and the other files of a backup
+  // The rest needs 0.5.0.
+  collect_files,  // answers CollectedFiles
+  plan_restore,   // answers RestorePlan, and changes nothing
+  has_shares,     // answers whether the file or hapaird still has the entries `text` of a pool
 };
 
 struct NodeIdentity {
@@ -57,17 +62,28 @@ struct Delivery {
   std::map<std::string, std::string> secrets;  // password files by path; their content is sent likewise
   std::string file_fingerprint;                // as identified; another value means a concurrent edit
   int lock_wait_s = 0;
-  bool replaces_server = false;      // a stopped node's key and configuration may be replaced
-  bool links_change = false;         // the partner may be out of reach after a restart
-  bool restore_if_rejected = false;  // this run has replaced the file
-  std::string pool;                  // to grow
-  std::uint64_t disk_bytes = 0;      // see Growth
+  bool replaces_server = false;                      // a stopped node's key and configuration may be replaced
+  bool links_change = false;                         // the partner may be out of reach after a restart
+  bool restore_if_rejected = false;                  // this run has replaced the file
+  std::string pool;                                  // to grow
+  std::uint64_t disk_bytes = 0;                      // see Growth
+  std::map<std::string, FileAttributes> attributes;  // of `secrets`, in a restore
+  std::vector<std::string> more_files;  // to collect, because the other node has found that they are needed
+  bool resumes = false;                 // an interrupted restore may have started the daemons
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
-                                                restore_if_rejected, pool, disk_bytes)
+                                                restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
+
+// A disk that must be the same on both nodes.
+struct SeenDisk {
+  std::string identity;
+  std::string sectors;
+  bool is_new = false;  // to this node's configuration
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenDisk, identity, sectors, is_new)
 
 struct NodePlan {
   std::vector<std::string> problems;
@@ -89,12 +105,33 @@ struct NodePlan {
   bool links_change = false;
   bool held = false;  // by an earlier run
   bool initramfs = false;
-  std::string outdated_node;  // it has missed a change, as far as this node knows; may be empty
+  std::string outdated_node;                     // it has missed a change, as far as this node knows; may be empty
+  std::vector<std::string> notes;                // on who gains access
+  std::map<std::string, SeenDisk> shared_disks;  // by path
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodePlan, problems, warnings, preparation, writes_file, records_file,
                                                 needs_key, needs_secrets, has_state, was_applied, edited, activation,
                                                 changes, removed_pools, ignored_hold, new_mailbox_disks,
-                                                changed_pools_served, links_change, held, initramfs, outdated_node)
+                                                changed_pools_served, links_change, held, initramfs, outdated_node,
+                                                notes, shared_disks)
+
+struct CollectedFiles {
+  Backup::Files contents;
+  std::map<std::string, FileAttributes> attributes;
+  std::map<std::string, std::string> left_out;  // why, by path or name
+  std::vector<std::string> implied;             // files that the storage needs, although the configuration lacks them
+  std::vector<std::string> unknown;             // such files that this node could not find out
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(CollectedFiles, contents, attributes, left_out, implied, unknown)
+
+struct RestorePlan {
+  std::vector<std::string> new_files;
+  std::vector<std::string> kept_files;     // they exist with another content
+  std::vector<std::string> missing_files;  // the configuration needs them, and the backup lacks them
+  std::vector<std::string> problems;       // as in NodePlan, once the files are there
+  std::vector<std::string> unready;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RestorePlan, new_files, kept_files, missing_files, problems, unready)
 
 nlohmann::json survey_to_json(const NodeSurvey& survey);
 // Throws nlohmann::json::exception for a malformed message.

@@ -7,13 +7,15 @@
 #include <iostream>
 #include <iterator>
 #include "agent/health/hold_list.h"
+#include "agent/tools/cli/apply/backup_collection.h"
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_growth.h"
 #include "agent/tools/cli/apply/node_inspection.h"
-#include "agent/tools/cli/apply/node_secrets.h"
+#include "agent/tools/cli/apply/node_restore.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/apply/share_commands.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
@@ -184,9 +186,10 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::release_partner:
       return set_partner_hold(common, step == ApplyStep::hold_partner);
     case ApplyStep::check_fresh:
-      return check_restorable(common, delivery, config);
     case ApplyStep::restore:
-      return restore_secrets(common, delivery, config);
+    case ApplyStep::plan_restore:
+    case ApplyStep::collect_files:
+    case ApplyStep::has_shares:
     case ApplyStep::rescan:
     case ApplyStep::grow:
     case ApplyStep::collect:
@@ -203,8 +206,9 @@ std::expected<nlohmann::json, std::string> answer_request(const Common& common, 
     return std::unexpected("unknown request; install the same version of hapair on both nodes");
   const auto step = request.at("step").get<ApplyStep>();
   const auto delivery = request.at("delivery").get<Delivery>();
-  const auto lock =
-      step > ApplyStep::plan ? lock_configuration(common, std::chrono::seconds(delivery.lock_wait_s)) : Fd();
+  const auto lock = step > ApplyStep::plan && step != ApplyStep::has_shares
+                        ? lock_configuration(common, std::chrono::seconds(delivery.lock_wait_s))
+                        : Fd();
   if (!lock) return std::unexpected(lock.error());
   return run_step(common, step, delivery);
 } catch (const nlohmann::json::exception&) {
@@ -227,10 +231,21 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   };
   if (step == ApplyStep::rescan) return as_json(rescan_pool(common, delivery.pool));
   if (step == ApplyStep::grow) return as_json(grow_pool(common, delivery));
+  if (step == ApplyStep::has_shares) return has_all_shares(common, delivery.pool, delivery.text);
+  if (step == ApplyStep::plan_restore) return as_json(plan_restore(common, delivery));
+  if (step == ApplyStep::check_fresh || step == ApplyStep::restore) {
+    const StepResult done =
+        step == ApplyStep::restore ? restore_files(common, delivery) : check_restorable(common, delivery);
+    if (!done) return std::unexpected(done.error());
+    return nlohmann::json();
+  }
   const StagedConfig staged(delivery.text, delivery.node, common.config);
   if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
   if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
-  if (step == ApplyStep::collect) return as_json(collect_secrets(*staged.config()));
+  if (step == ApplyStep::collect || step == ApplyStep::collect_files) {
+    const auto files = collect_files(*staged.config(), delivery.more_files);
+    return files && step == ApplyStep::collect ? nlohmann::json(files->contents) : as_json(files);
+  }
   const StepResult done = change_node(common, step, delivery, *staged.config());
   if (!done) return std::unexpected(staged.shown({done.error()}).front());
   return nlohmann::json();

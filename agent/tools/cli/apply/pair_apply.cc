@@ -8,12 +8,14 @@
 #include <cstdio>
 #include <filesystem>
 #include <functional>
+#include <iterator>
 #include <utility>
 #include "agent/tools/cli/apply/apply_order.h"
 #include "agent/tools/cli/apply/apply_report.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/apply/settling.h"
+#include "agent/tools/cli/apply/shared_disks.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "ccm/base/join.h"
 
@@ -42,7 +44,13 @@ class PairApply {
     if (steps.empty() && !request_.error_if_unchanged.empty())
       return report_.refuse(Exit::failed, {request_.error_if_unchanged});
     add_outdated_hold(plans_, nodes_[kPartnerNode].name(), options_.partner_down, steps);
-    report_.show_plan(request_.notes, plans_, steps);
+    std::vector<std::string> notes = request_.notes;
+    for (const NodePlan& plan : plans_) {
+      for (const std::string& note : plan.notes) {
+        if (std::ranges::count(notes, note + ".") == 0) notes.push_back(note + ".");
+      }
+    }
+    report_.show_plan(notes, plans_, steps);
     if (options_.dry_run) return report_.finish(std::nullopt, {});
     if (!steps.empty()) wait_for_starts_and_stops(common_, std::bind_front(&ApplyReport::waiting_for, &report_));
     // A stop may have failed during the wait.
@@ -57,6 +65,7 @@ class PairApply {
     // The merged file replaces the copy that init wrote, which would become stale.
     const std::string copy = partner_file_of(common_, pair_.config);
     std::rename(copy.c_str(), (copy + "~").c_str());
+    ::unlink(restore_marker(common_).c_str());
     const bool activated = std::ranges::count(steps, ApplyStep::activate, &OrderedStep::step) > 0;
     const OptionalStatus after = activated ? wait_until_settled(common_, options_.partner_down,
                                                                 std::bind_front(&ApplyReport::waiting_for, &report_))
@@ -100,6 +109,9 @@ class PairApply {
       if (plan) plans_.at(node) = std::move(*plan);
     }
     key_file_ = key_file;
+    CheckFindings disks = compare_shared_disks({nodes_[kOwnNode].name(), nodes_[kPartnerNode].name()}, plans_);
+    std::ranges::move(disks.problems, std::back_inserter(problems));
+    std::ranges::move(disks.warnings, std::back_inserter(plans_[kOwnNode].warnings));
     return problems;
   }
 
@@ -253,6 +265,8 @@ std::expected<PairContact, Failure> contact_pair(const Common& common, const App
   const OptionalStatus status = wait_for_partner_down(common);
   if (!status) return unchanged(Exit::failed, status.error());
   if (status->partner_status().known_down()) return pair;
+  if (const std::string& evidence = status->partner_status().life_evidence(); !evidence.empty())
+    return unchanged(Exit::failed, fmt::format("{} {}, so it is not down", status->partner(), evidence));
   return unchanged(Exit::failed, fmt::format("{0} is {1}, and not proven to be down. If it runs, leave out "
                                              "--partner-down; if it has no power, first run: hapair confirm-down {0}",
                                              status->partner(), status->partner_status().verdict()));

@@ -68,8 +68,17 @@ std::expected<NodePlan, std::string> PairNode::plan(const Delivery& delivery) co
   return read_answer(call(ApplyStep::plan, delivery), answer_from_json<NodePlan>);
 }
 
-std::expected<Backup::Files, std::string> PairNode::secrets(const Delivery& delivery) const {
-  return read_answer(call(ApplyStep::collect, delivery), answer_from_json<Backup::Files>);
+std::expected<CollectedFiles, std::string> PairNode::collect(const Delivery& delivery) const {
+  auto files = read_answer(call(ApplyStep::collect_files, delivery), answer_from_json<CollectedFiles>);
+  if (files || !files.error().starts_with("unknown step")) return files;
+  auto secrets = read_answer(call(ApplyStep::collect, delivery), answer_from_json<Backup::Files>);
+  if (!secrets) return std::unexpected(secrets.error());
+  return CollectedFiles{
+      std::move(*secrets), {}, {{"scripts and keys", "that node runs hapair 0.4.0, which cannot save them"}}, {}, {}};
+}
+
+std::expected<RestorePlan, std::string> PairNode::plan_restore(const Delivery& delivery) const {
+  return read_answer(call(ApplyStep::plan_restore, delivery), answer_from_json<RestorePlan>);
 }
 
 std::expected<void, std::string> PairNode::change(ApplyStep step, const Delivery& delivery) const {

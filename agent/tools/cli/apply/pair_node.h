@@ -21,7 +21,8 @@ class PairNode {
   [[nodiscard]] std::expected<NodeSurvey, std::string> survey() const;
   [[nodiscard]] std::expected<NodePlan, std::string> plan(const Delivery& delivery) const;
   [[nodiscard]] std::expected<void, std::string> change(ApplyStep step, const Delivery& delivery) const;
-  [[nodiscard]] std::expected<Backup::Files, std::string> secrets(const Delivery& delivery) const;
+  [[nodiscard]] std::expected<CollectedFiles, std::string> collect(const Delivery& delivery) const;
+  [[nodiscard]] std::expected<RestorePlan, std::string> plan_restore(const Delivery& delivery) const;
   [[nodiscard]] std::expected<nlohmann::json, std::string> call(ApplyStep step, const Delivery& delivery) const;
 
  private:

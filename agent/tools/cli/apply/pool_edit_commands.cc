@@ -40,6 +40,9 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
     pool = take_pool(options.pool, plan);
   }
   if (!pool) return complain(common, {Exit::usage, pool.error()});
+  for (const agent::PoolConfig& old : pair->config.pools) {
+    if (old.name.view() == pool->name) keep_identity(old, *pool);
+  }
   plan.pools.push_back(*pool);
   std::vector<std::string> notes;
   if (options.without.empty()) plan_reservations(system_probes(), plan, notes);
@@ -48,7 +51,7 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   // An interrupted run has added the same entry already.
   if (const std::string old = file.value(pool_path(pair->config, pool->name)); old.empty()) {
     file.append({"pools"}, entry);
-  } else if (parse_config_text(old) != parse_config_text(entry)) {
+  } else if (!is_same_recipe(parse_config_text(old).dump(), entry)) {
     return complain(common,
                     {Exit::failed, fmt::format("the pool {} exists with other settings. To change it, edit {} and "
                                                "run: hapair apply",
@@ -64,12 +67,10 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
 
 std::string identity_note(const agent::AgentConfig& config, const std::string& name) {
   for (const agent::PoolConfig& old : config.pools) {
-    PlannedPool pool;
-    pool.service = old.name.view() == name ? agent::service_of(old).service : "";
-    keep_identity(old, pool);
-    if (!pool.option("serial").empty())
-      return fmt::format(" To show clients the same disk later, add it with target={},serial={}", pool.option("target"),
-                         pool.option("serial"));
+    const std::string settings = old.name.view() == name ? identity_settings(old) : "";
+    if (!settings.empty())
+      return fmt::format(" To show clients the same {} later, add it with {}",
+                         agent::service_of(old).serves_blocks ? "disk" : "file system", settings);
   }
   return {};
 }

@@ -1,9 +1,13 @@
 // `hapair share`.
+#include "agent/tools/cli/apply/share_commands.h"
 #include <fmt/core.h>
 #include <algorithm>
+#include <map>
 #include <memory>
 #include "agent/base/os/printable.h"
+#include "agent/rules/disk_record.h"
 #include "agent/tools/cli/apply/apply_commands.h"
+#include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/share_edit.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/tools/render/answer.h"
@@ -30,6 +34,7 @@ std::expected<ShareServer, Failure> share_server(const agent::AgentConfig& confi
   const auto pool = std::ranges::find_if(config.pools, [&name](const auto& each) { return each.name.view() == name; });
   if (pool == config.pools.end())
     return std::unexpected(Failure{Exit::failed, "there is no pool " + name + "; see hapair pool list"});
+  const UsedNumbers used = agent::recorded_disk_numbers(config);
   std::vector<ShareServer> servers;
   for (std::size_t i = 0; i < pool->resources.size(); ++i) {
     const ResourceConfig& resource = pool->resources[i];
@@ -37,7 +42,7 @@ std::expected<ShareServer, Failure> share_server(const agent::AgentConfig& confi
         resource.provider == "hapair" ? setup_of(agent::type_of(resource).traits.service) : nullptr;
     ShareServer server{
         {"pools", std::to_string(pool - config.pools.begin()), "resources", std::to_string(i), "parameters"},
-        setup == nullptr ? std::vector<ShareList>() : setup->share_lists(resource)};
+        setup == nullptr ? std::vector<ShareList>() : setup->share_lists(resource, used)};
     if (!server.lists.empty()) servers.push_back(std::move(server));
   }
   if (servers.size() == 1) return servers.front();
@@ -73,22 +78,35 @@ std::expected<std::vector<std::string>, Failure> edit_shares(const ShareServer& 
   for (const ShareList& list : server.lists) append_item(allowed, fmt::format("{}=", list.key), " or ");
   if (settings->empty()) return std::unexpected(Failure{Exit::usage, not_allowed(options.settings, allowed)});
   std::vector<std::string> absent;
+  std::map<std::string, ShareEdit> edits;
   for (const auto& [key, value] : *settings) {
     const auto list = std::ranges::find(server.lists, key, &ShareList::key);
     const Failure unknown{Exit::usage, not_allowed(key.empty() ? value : fmt::format("{}={}", key, value), allowed)};
     if (list == server.lists.end()) return std::unexpected(unknown);
-    ShareEdit edit(file, server.parameters, *list);
+    ShareEdit& edit = edits.try_emplace(key, file, server.parameters, *list).first->second;
     if (edit.split(value).empty()) return std::unexpected(unknown);
     if (add && edit.is_open() && value != "*" && !options.replace)
       return std::unexpected(Failure{Exit::failed, options.pool + " admits every host now, so this would lock out the "
                                                                   "others; name all clients, and add --replace"});
     for (const std::string& entry : edit.split(value)) {
       if (!add && !edit.remove(entry)) absent.push_back(fmt::format("{}={}", key, entry));
-      if (const auto added = add ? edit.add(entry) : Checked(); !added)
+      if (const auto added = add ? edit.add(entry, options.replace) : Checked(); !added)
         return std::unexpected(Failure{Exit::failed, fmt::format("{}={}: {}", key, entry, added.error())});
     }
   }
+  for (auto& [key, edit] : edits) edit.save();
   return absent;
+}
+
+// An interrupted run may have removed the entries from this node's file only. A partner before 0.5.0 cannot say.
+bool was_interrupted(const Common& common, const PairContact& pair, const ShareOptions& options) {
+  if (has_all_shares(common, options.pool, options.settings)) return true;
+  if (options.apply.partner_down) return false;
+  Delivery question;
+  question.pool = options.pool;
+  question.text = options.settings;
+  const auto answer = pair.partner.call(ApplyStep::has_shares, question);
+  return !answer || *answer != false;
 }
 
 Exit change_shares(const Common& common, const ShareOptions& options, bool add) {
@@ -102,14 +120,27 @@ Exit change_shares(const Common& common, const ShareOptions& options, bool add) 
   auto request = request_for(common, *pair, file.text());
   if (!absent->empty()) {
     const std::string error = fmt::format("{0} has no {1}; see hapair share list {0}", options.pool, joined(*absent));
-    if (file.text() != pair->text) return complain(common, {Exit::failed, error});
-    // An interrupted run may have removed it from this node's file only.
+    if (file.text() != pair->text || !was_interrupted(common, *pair, options))
+      return complain(common, {Exit::failed, error});
     if (request) request->error_if_unchanged = error;
   }
   return apply_request(common, *pair, request, options.apply);
 }
 
 }  // namespace
+
+bool has_all_shares(const Common& common, const std::string& pool, const std::string& settings) {
+  const auto has_them = [&](const agent::AgentConfig& config) {
+    const auto server = share_server(config, pool);
+    ConfigText file(config.document->dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+    const auto absent =
+        server ? edit_shares(*server, {{}, pool, settings}, false, file) : std::unexpected(server.error());
+    return absent && absent->empty();
+  };
+  const auto installed = agent::load_agent_config(common.config);
+  const auto active = optional_status(common) ? active_config(common, "hapaird") : std::nullopt;
+  return (installed && has_them(*installed)) || (active && has_them(*active));
+}
 
 void add_share(CommandLine& line) {
   const auto options = std::make_shared<ShareOptions>();
@@ -135,7 +166,8 @@ void add_share(CommandLine& line) {
             .example = "hapair share add pool-b lun=/dev/vg1/logs",
             .endings = apply_endings()},
            true)
-      .add_flag("--replace", options->replace, "admit only these clients to a pool that admits every host");
+      .add_flag("--replace", options->replace,
+                "replace an entry of the same name, or close a pool that admits every host");
   add_command("list",
               {.what = "show what a pool offers, and to whom",
                .example = "hapair share list pool-a",

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <ranges>
 #include <utility>
 #include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
@@ -33,27 +32,26 @@ std::vector<std::string> parts_in(const std::string& text, const ShareList& list
   return list.has_words ? client_parts(text) : files::split_trimmed(text, "\n");
 }
 
+std::string string_in(const std::string& value) {
+  if (value.size() > 1 && value.starts_with('"') && !value.contains('\\')) return value.substr(1, value.size() - 2);
+  const auto parsed = nlohmann::json::parse(value, nullptr, false);
+  return parsed.is_string() ? parsed.get<std::string>() : value;
+}
+
 }  // namespace
 
 ShareEdit::ShareEdit(ConfigText& file, TextPath parameters, const ShareList& list)
     : file_(file), path_(std::move(parameters)), list_(list) {
   path_.emplace_back(list.parameter);
-}
-
-std::vector<TextPath> ShareEdit::strings() const {
-  if (!file_.has(path_)) return {};
-  if (!file_.value(path_).starts_with('[')) return {path_};
-  std::vector<TextPath> paths;
-  for (TextPath path = path_;; path.pop_back()) {
-    path.push_back(std::to_string(paths.size()));
-    if (!file_.has(path)) return paths;
-    paths.push_back(path);
+  const std::string whole = file_.value(path_);
+  is_list_ = whole.starts_with('[');
+  for (const std::string& value :
+       is_list_ ? file_.values(path_) : std::vector<std::string>(whole.empty() ? 0 : 1, whole)) {
+    Item& item = items_.emplace_back();
+    for (const std::string& text : parts_in(string_in(value), list_))
+      item.parts.push_back({text, text.starts_with('#') ? "" : list_.name_of(text)});
   }
-}
-
-std::string ShareEdit::text_at(const TextPath& path) const {
-  const auto value = nlohmann::json::parse(file_.value(path), nullptr, false);
-  return value.is_string() ? value.get<std::string>() : file_.value(path);
+  stored_ = items_.size();
 }
 
 std::vector<std::string> ShareEdit::split(const std::string& text) const {
@@ -62,58 +60,138 @@ std::vector<std::string> ShareEdit::split(const std::string& text) const {
   return parts;
 }
 
+std::string ShareEdit::as_given(const std::string& entry) const {
+  return list_.as_given ? list_.as_given(entry) : entry;
+}
+
+std::vector<const ShareEdit::Part*> ShareEdit::live_parts() const {
+  std::vector<const Part*> parts;
+  for (const Item& item : items_) {
+    for (const Part& part : item.parts) {
+      if (!part.removed && !part.text.starts_with('#')) parts.push_back(&part);
+    }
+  }
+  return parts;
+}
+
 std::vector<std::string> ShareEdit::entries() const {
-  std::string text;
-  for (const TextPath& path : strings()) text += text_at(path) + "\n";
-  return split(text);
+  std::vector<std::string> texts;
+  for (const Part* part : live_parts()) texts.push_back(as_given(part->text));
+  return texts;
 }
 
 bool ShareEdit::is_open() const {
-  const std::vector<std::string> all = entries();
-  return list_.open_if_empty && (all.empty() || all == std::vector<std::string>{"*"});
+  if (!list_.open_if_empty) return false;
+  const std::vector<const Part*> parts = live_parts();
+  return parts.empty() || (parts.size() == 1 && parts.front()->text == "*");
 }
 
-void ShareEdit::append(const std::string& entry) {
-  if (file_.value(path_).starts_with('[')) return file_.append(path_, "           " + in_json(entry));
-  const std::string old = file_.has(path_) ? text_at(path_) : "";
-  if (trimmed(old).empty()) return file_.set(path_, list_.has_words ? in_json(entry) : list_text({entry}));
-  file_.set(path_, in_json(old + (list_.has_words && !old.contains('#') ? " " : "\n") + entry));
-}
-
-std::expected<void, std::string> ShareEdit::add(const std::string& value) {
-  const std::string entry = list_.entry_for ? list_.entry_for(value) : value;
-  for (const std::string& old : entries()) {
-    if (list_.name_of(old) != list_.name_of(entry)) continue;
-    if (old == entry || (list_.entry_for && value == list_.name_of(old))) return {};
-    if (!list_.names_repeat) return std::unexpected("it exists with other settings, as " + in_json(old));
+std::vector<std::string> ShareEdit::erase_if(const std::function<bool(const Part&)>& matches) {
+  std::vector<std::string> removed;
+  for (Item& item : items_) {
+    for (Part& part : item.parts) {
+      if (part.removed || !matches(part)) continue;
+      part.removed = item.changed = true;
+      removed.push_back(part.text);
+    }
   }
-  if (is_open()) erase("*");
-  if (!list_.no_entry.empty()) erase(std::string(list_.no_entry));
-  append(entry);
+  return removed;
+}
+
+void ShareEdit::append(const std::string& text) {
+  items_.push_back({{{text, text.starts_with('#') ? "" : list_.name_of(text), true}}, true});
+}
+
+std::expected<void, std::string> ShareEdit::add(const std::string& value, bool replace) {
+  const std::string name = list_.name_of(value);
+  const bool is_disk = !list_.removed_mark.empty();
+  std::vector<std::string> others;
+  for (const Item& item : items_) {
+    for (const Part& part : item.parts) {
+      if (!part.removed && part.name == name) others.push_back(part.text);
+    }
+  }
+  const auto is_same = [&](const std::string& old) {
+    return old == value || as_given(old) == value || (is_disk && (value == name || old.ends_with(" " + value)));
+  };
+  const bool exists = std::ranges::any_of(others, is_same);
+  if (replace && !is_disk)
+    erase_if([&](const Part& part) { return part.name == name && !part.is_new && !is_same(part.text); });
+  if (exists) return {};
+  if (!others.empty() && !list_.names_repeat && (!replace || is_disk))
+    return std::unexpected("it exists with other settings, as " + in_json(others.front()) +
+                           (is_disk ? "" : "; add --replace"));
+  if (list_.has_words) {
+    const bool open = is_open();
+    erase_if([&](const Part& part) { return part.text == list_.no_entry || (open && part.text == "*"); });
+  }
+  if (is_disk) erase_if([this](const Part& part) { return part.text.starts_with(list_.removed_mark); });
+  append(list_.entry_for ? list_.entry_for(value) : value);
   return {};
 }
 
-bool ShareEdit::erase(const std::string& value) {
-  const auto matches = [&](const std::string& part) {
-    const std::string name = list_.name_of(part);
-    return !part.starts_with('#') && (part == value || name == (list_.has_words ? in_lower_case(value) : value));
+// A lower number is never chosen again anyway.
+void ShareEdit::keep_highest_number(const std::vector<std::string>& removed) {
+  const auto number_of = [this](std::string_view text) {
+    if (text.starts_with(list_.removed_mark)) text.remove_prefix(list_.removed_mark.size());
+    return parse_number<std::uint32_t>(text.substr(0, text.find_first_of(" \t"))).value_or(0);
   };
-  bool found = false;
-  const std::vector<TextPath> paths = strings();
-  for (const TextPath& path : paths | std::views::reverse) {
-    std::vector<std::string> parts = parts_in(text_at(path), list_);
-    if (std::erase_if(parts, matches) == 0) continue;
-    found = true;
-    parts.empty() && path != path_ ? file_.erase(path)
-                                   : file_.set(path, in_json(joined(parts, list_.has_words ? " " : "\n")));
+  for (const std::string& entry : removed) {
+    const auto is_higher = [&](const Part& part) { return !part.removed && number_of(part.text) > number_of(entry); };
+    if (std::ranges::any_of(items_, [&](const Item& item) { return std::ranges::any_of(item.parts, is_higher); }))
+      continue;
+    erase_if([this](const Part& part) { return part.text.starts_with(list_.removed_mark); });
+    append(std::string(list_.removed_mark) + entry);
   }
-  return found;
 }
 
 bool ShareEdit::remove(const std::string& value) {
-  if (!erase(value)) return false;
-  if (entries().empty() && !list_.no_entry.empty()) append(std::string(list_.no_entry));
+  const std::string name = list_.has_words ? in_lower_case(value) : value;
+  const std::string name_in_value = list_.name_of(value);
+  const std::vector<std::string> removed = erase_if([&](const Part& part) {
+    if (part.name.empty()) return false;
+    return part.name == name || part.text == value || (part.name == name_in_value && as_given(part.text) == value);
+  });
+  if (removed.empty()) return false;
+  if (!list_.removed_mark.empty()) keep_highest_number(removed);
+  if (!list_.no_entry.empty() && live_parts().empty()) append(std::string(list_.no_entry));
   return true;
+}
+
+void ShareEdit::save() {
+  const auto texts_of = [this](std::size_t first, std::size_t end) {
+    std::vector<std::string> texts;
+    for (std::size_t i = first; i < end; ++i) {
+      for (const Part& part : items_[i].parts) {
+        if (!part.removed) texts.push_back(part.text);
+      }
+    }
+    return texts;
+  };
+  const auto in_one_string = [this](const std::vector<std::string>& texts) {
+    std::string text;
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+      if (i > 0 && !text.ends_with('\n')) text += list_.has_words && !texts[i - 1].starts_with('#') ? ' ' : '\n';
+      text += texts[i];
+    }
+    return in_json(text);
+  };
+  if (std::ranges::none_of(items_, &Item::changed)) return;
+  const std::vector<std::string> added = texts_of(stored_, items_.size());
+  if (!is_list_) {
+    const bool becomes_list = !list_.has_words && !added.empty() && texts_of(0, stored_).empty();
+    return file_.set(path_, becomes_list ? list_text(added) : in_one_string(texts_of(0, items_.size())));
+  }
+  for (std::size_t i = stored_; i-- > 0;) {
+    if (!items_[i].changed) continue;
+    TextPath path = path_;
+    path.push_back(std::to_string(i));
+    const std::vector<std::string> texts = texts_of(i, i + 1);
+    texts.empty() ? file_.erase(path) : file_.set(path, in_one_string(texts));
+  }
+  std::string lines;
+  for (const std::string& text : added) append_item(lines, "           " + in_json(text), ",\n");
+  if (!lines.empty()) file_.append(path_, lines);
 }
 
 }  // namespace hapair::cli

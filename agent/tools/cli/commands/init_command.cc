@@ -14,9 +14,11 @@
 
 #include "agent/base/os/secrets.h"
 #include "agent/config/pair_comparison.h"
+#include "agent/rules/config_rules.h"
 #include "agent/tools/cli/apply/pair_apply.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/setup/node_survey.h"
+#include "agent/tools/cli/setup/pair_check.h"
 #include "agent/tools/cli/setup/pair_plan.h"
 #include "agent/tools/cli/setup/pair_questions.h"
 #include "agent/tools/cli/setup/protection_plan.h"
@@ -117,14 +119,23 @@ std::vector<std::string> client_lines(const agent::AgentConfig& config) {
   return lines;
 }
 
-// With --force, clients must keep seeing the same disks, even if a pool gets another address, home or device name.
-void keep_identities(const std::string& file, PairPlan& plan) {
+// With --force, clients must keep seeing the same disks, even if a pool gets another address or home. Returns a warning
+// for each pool that is on other storage now.
+std::vector<std::string> keep_identities(const std::string& file, PairPlan& plan) {
   const auto old = agent::load_agent_config(file);
+  std::vector<std::string> warnings;
   for (PlannedPool& pool : plan.pools) {
     for (std::size_t i = 0; old && i < old->pools.size(); ++i) {
-      if (old->pools[i].name.view() == pool.name) keep_identity(old->pools[i], pool);
+      const PoolConfig& earlier = old->pools[i];
+      if (earlier.name.view() != pool.name || keep_identity(earlier, pool) || !pool.option("serial").empty()) continue;
+      if (const std::string settings = identity_settings(earlier); !settings.empty())
+        warnings.push_back(
+            fmt::format("{} is on other storage than before, so it gets a new identity. If it has the "
+                        "same data, give it {}",
+                        pool.name, settings));
     }
   }
+  return warnings;
 }
 
 std::string listed(const std::string& title, const std::vector<std::string>& lines) {
@@ -133,33 +144,20 @@ std::string listed(const std::string& title, const std::vector<std::string>& lin
   return text;
 }
 
-// This node cannot resolve the names of the partner's own disks, so those are compared as text.
-std::vector<agent::Conflict> conflicts_in(const agent::AgentConfig& own, const agent::AgentConfig& partner) {
-  using Kind = agent::Usage::Kind;
-  auto conflicts = agent::find_conflicts(own.pair, own.pools, agent::ask_tools(agent::usages_in(own.pools)).members);
-  if (!conflicts.empty()) return conflicts;
-  std::vector<agent::Conflict::User> users = agent::users_in(partner.pair, partner.pools);
-  std::erase_if(users,
-                [](const auto& user) { return user.usage.kind != Kind::device && user.usage.kind != Kind::replica; });
-  for (agent::Conflict::User& user : users) user.usage.kind = Kind::name;
-  return agent::find_conflicts(users);
-}
-
-// Validates both files as `hapair check` would, except that agents need not be installed yet.
-std::vector<std::string> problems_of(const std::string& one, const std::string& other) {
-  std::vector<std::string> problems;
+// Checks both files as `hapair check` would, except that this node need not be prepared yet.
+CheckFindings check_files(const std::string& one, const std::string& other) {
+  CheckFindings found;
   const auto first = agent::load_agent_config(one);
   const auto second = agent::load_agent_config(other);
-  for (const auto* config : {&first, &second}) {
-    if (!*config) problems.insert(problems.end(), config->error().lines().begin(), config->error().lines().end());
+  if (first) {
+    const agent::ToolReports reports = agent::ask_tools(agent::usages_in(first->pools));
+    found = agent::check_rules(*first, {ReviewDepth::planned, reports.members}).found;
   }
-  if (!first || !second) return problems;
-  problems = agent::compare(*first, *second).problems;
-  for (const agent::Conflict& conflict : conflicts_in(*first, *second)) problems.push_back(conflict.text);
-  for (CheckFindings found :
-       {check_types(first->pair, first->pools, first->source, first->state_dir, false), check_fence_options(*first)})
-    std::ranges::move(found.problems, std::back_inserter(problems));
-  return problems;
+  for (const auto* config : {&first, &second}) {
+    if (!*config) std::ranges::copy(config->error().lines(), std::back_inserter(found.problems));
+  }
+  if (first && second) std::ranges::move(compare_files(*first, *second).problems, std::back_inserter(found.problems));
+  return found;
 }
 
 // Scripts copy the files themselves, so the partner is contacted only on request or for the questions.
@@ -250,7 +248,7 @@ Exit initialise(Common common, const InitOptions& options) {
     return complain(common, {Exit::usage, planned.error()});
   const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
-  keep_identities(own, *plan);
+  const std::vector<std::string> new_identities = keep_identities(own, *plan);
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
     return complain(common, {Exit::failed, there});
@@ -261,11 +259,11 @@ Exit initialise(Common common, const InitOptions& options) {
     if (const auto done = write_file(file); !done) return complain(common, {Exit::failed, done.error()});
     written.push_back(fmt::format("{}   {}", file.path, file.what));
   }
-  const std::vector<std::string> problems = problems_of(own, files.back().path);
+  CheckFindings reviewed = check_files(own, files.back().path);
+  reviewed.warnings.insert(reviewed.warnings.end(), new_identities.begin(), new_identities.end());
+  const std::vector<std::string>& problems = reviewed.problems;
   const auto config = agent::load_agent_config(own);
   const std::vector<std::string> connect = config ? client_lines(*config) : std::vector<std::string>();
-  const CheckFindings reviewed =
-      config ? check_types(config->pair, config->pools, config->source, config->state_dir, false) : CheckFindings();
   Json json{{"written", {files[0].path, files[1].path, files[2].path}},
             {"copy", copies_of(*plan, options.folder)},
             {"next", next_of(*plan)},

@@ -38,6 +38,7 @@ Exit show_client_commands(const Common& common, const std::string& name) {
 }
 
 Exit exec_in_pool(const Common& common, const ExecOptions& options) {
+  if (::geteuid() != 0) return complain(common, {Exit::failed, "only root can enter a pool's file server; use sudo"});
   const auto pool = configured_pool(common, options.pool);
   if (!pool) return complain(common, pool.error());
   const auto folder_of = [](const ResourceConfig& each) {

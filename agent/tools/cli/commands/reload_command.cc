@@ -1,12 +1,17 @@
 // `hapair reload`: applies the configuration file on this node.
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "agent/config/agent_config.h"
+#include "agent/config/reload_rules.h"
+#include "agent/rules/config_rules.h"
 #include "agent/tools/cli/apply/daemon_control.h"
+#include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/commands/definitions.h"
+#include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/render/answer.h"
-#include "agent/types/pool_usages.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -18,25 +23,32 @@ Exit report_reload(const Common& common, bool accepted, const std::string& reaso
   return accepted ? Exit::ok : Exit::failed;
 }
 
-// hapaird cannot wait for drbdadm, so it does not know the disk of a resource that the file adopts.
-std::string adopted_disk_conflict(const Common& common) {
-  const auto config = agent::load_agent_config(common.config);
-  agent::Usages adopted = config ? agent::usages_in(config->pools) : agent::Usages();
-  std::erase_if(
-      adopted, [](const auto& each) { return each.kind != agent::Usage::Kind::replica || each.name.starts_with('/'); });
-  if (adopted.empty()) return {};
-  const auto conflicts = agent::find_conflicts(config->pair, config->pools, agent::ask_tools(adopted).members);
-  return conflicts.empty() ? "" : conflicts.front().text;
+// hapaird keeps the rules that need no other program, and logs its refusal. This adds the rest of `hapair check`. As in
+// hapaird, a problem that the pair has already does not block a reload.
+std::string problems_on_node(const Common& common) {
+  const auto next = agent::load_agent_config(common.config);
+  const auto active = next && optional_status(common) ? active_config(common, "hapaird") : std::nullopt;
+  if (!active || !agent::change_between(*active, *next).by_restart.empty() || *active->document == *next->document)
+    return {};
+  const auto problems_of = [](const agent::AgentConfig& config) {
+    return check_node(config, {.only_problems = true}).found.problems;
+  };
+  std::vector<std::string> problems =
+      agent::new_problems(agent::check_rules(*next, {}).found.problems, problems_of(*next));
+  if (!problems.empty()) problems = agent::new_problems(problems_of(*active), problems);
+  return problems.empty() ? "" : "the previous configuration is still active: " + joined(problems, "; ");
 }
 
 Exit reload(const Common& common) {
-  if (const std::string conflict = adopted_disk_conflict(common); !conflict.empty())
-    return report_reload(common, false, conflict);
+  if (const std::string problems = problems_on_node(common); !problems.empty())
+    return report_reload(common, false, problems);
   const auto outcome = request_reload(common);
   return outcome ? report_reload(common, outcome->accepted, outcome->reason) : complain(common, outcome.error());
 }
 
 Exit show_reload_plan(const Common& common) {
+  if (const std::string problems = problems_on_node(common); !problems.empty())
+    return report_reload(common, false, problems);
   control::v1::Request request;
   request.mutable_reload_plan();
   const auto reply = ask(common, request);

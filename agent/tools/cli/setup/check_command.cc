@@ -11,6 +11,7 @@
 #include "agent/config/drill_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
+#include "agent/rules/config_rules.h"
 #include "agent/tools/cli/setup/fence_check.h"
 #include "agent/tools/cli/setup/network_managers.h"
 #include "agent/tools/cli/setup/pair_check.h"
@@ -21,6 +22,7 @@
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
 #include "agent/tools/render/watchdog_text.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/escape.h"
 #include "ccm/watchdog/configured_watchdog.h"
@@ -82,6 +84,19 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
   return warnings;
 }
 
+// hapaird does not read these.
+std::vector<std::string> other_sections_problems(const ccm::Document& document) {
+  std::vector<std::string> problems;
+  const auto add = [&problems](const auto& read) {
+    for (const std::string& line : read ? std::vector<std::string>() : read.error().lines()) {
+      if (std::ranges::count(problems, line) == 0) problems.push_back(line);
+    }
+  };
+  add(agent::read_dashboard_config(document));
+  add(agent::read_drill_config(document));
+  return problems;
+}
+
 std::string verdict_text(const std::string& file, const std::vector<std::string>& warnings, const Style& style) {
   if (warnings.empty()) return file + ": ok\n";
   std::string text = file + ": ok, with warnings\n";
@@ -107,7 +122,7 @@ std::string reservations_text(const ReservationCheck& look) {
 
 }  // namespace
 
-NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::string>& expected_files) {
+NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& options) {
   NodeCheck check;
   auto& [problems, warnings, access] = check.found;
   const auto id = ccm::load_boot_id(config.pair.boot_id_file);
@@ -117,11 +132,17 @@ NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::st
     problems.push_back(config.source.file() + ": " + problem);
   check_boot_id(config, problems);
   for (const agent::Exposure& each : agent::exposures_of(config)) warnings.push_back(each.text + "; " + each.remedy);
+  const agent::ToolReports reports = agent::ask_tools(agent::usages_in(config.pools));
+  agent::RuleFindings rules = agent::check_rules(config, {ReviewDepth::node, reports.members, options.expected_files});
+  check.shared_disks = std::move(rules.storage.shared_disks);
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},
-        check_fence_options(config, expected_files),
-        check_types(config.pair, config.pools, config.source, config.state_dir, true), check_resources(config),
-        check_readiness(config), check_storage(config), check_network_managers(config), compare_sections(config)}) {
+        std::move(rules.found), check_resources(config, !options.only_problems),
+        options.only_problems ? CheckFindings() : check_readiness(config), check_storage(config, reports),
+        check_network_managers(config), compare_sections(config),
+        CheckFindings{other_sections_problems(
+                          {std::make_shared<nlohmann::json>(*config.document), ccm::ConfigProblems(config.source)}),
+                      {}}}) {
     std::ranges::move(more.problems, std::back_inserter(problems));
     std::ranges::move(more.warnings, std::back_inserter(warnings));
     std::ranges::move(more.access, std::back_inserter(access));
@@ -147,15 +168,11 @@ Exit check(const Common& common, const std::string& file) {
   } else {
     problems = config.error().lines();
     std::ranges::move(key_problems_of_refused(file), std::back_inserter(problems));
-  }
-  const auto add_new = [&problems](const auto& read) {
-    if (read) return;
-    for (const std::string& line : read.error().lines()) {
-      if (std::ranges::find(problems, line) == problems.end()) problems.push_back(line);
+    const auto document = ccm::load_document(file);
+    for (const std::string& line : document ? other_sections_problems(*document) : std::vector<std::string>()) {
+      if (std::ranges::count(problems, line) == 0) problems.push_back(line);
     }
-  };
-  add_new(agent::load_dashboard_config(file));
-  add_new(agent::load_drill_config(file));
+  }
   if (common.json) {
     Json json{{"file", file}, {"ok", problems.empty()}, {"problems", problems}};
     if (problems.empty()) json["key_fingerprint"] = key_fingerprint(config->pair.key_file);

@@ -6,6 +6,7 @@
 #include <vector>
 #include "agent/tools/cli/setup/reservation_check.h"
 #include "agent/tools/client/contact.h"
+#include "agent/types/served_storage.h"
 #include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
@@ -13,9 +14,14 @@ namespace hapair::cli {
 struct NodeCheck {
   CheckFindings found;
   ReservationCheck reservations;
+  std::vector<agent::ServedStorage::SharedDisk> shared_disks;
 };
-// Everything but the key. `expected_files` are password files that are about to be installed.
-NodeCheck check_node(const agent::AgentConfig& config, const std::vector<std::string>& expected_files = {});
+struct NodeCheckOptions {
+  std::vector<std::string> expected_files{};  // password files that are about to be installed
+  bool only_problems = false;                 // leaves out the slow checks that can only warn
+};
+// The rules of agent/rules, and all that needs this node's programs. Only the key is not checked.
+NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& options = {});
 
 Exit check(const Common& common, const std::string& file);
 

@@ -75,6 +75,7 @@ std::expected<void, std::string> drop_separating_commas(OptionList& options, con
 }  // namespace
 
 std::expected<OptionList, std::string> split_pool_options(std::string_view text) {
+  if (const Checked encoded = check_encoding(text); !encoded) return std::unexpected(encoded.error());
   OptionList options;
   for (skip_characters(text, " \t\r\n,"); !text.empty(); skip_characters(text, " \t\r\n,")) {
     const std::string name = take_option_name(text);
@@ -98,6 +99,7 @@ std::expected<OptionList, std::string> split_pool_options(std::string_view text)
 }
 
 std::expected<OptionList, std::string> split_fence_options(std::string_view text) {
+  if (const Checked encoded = check_encoding(text); !encoded) return std::unexpected(encoded.error());
   OptionList options;
   std::vector<bool> quoted;
   for (skip_characters(text, " \t\r\n,"); !text.empty(); skip_characters(text, " \t\r\n,")) {

@@ -9,6 +9,7 @@
 
 #include "agent/config/pair_comparison.h"
 #include "agent/tools/render/answer.h"
+#include "agent/types/pool_usages.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/config/pair_config.h"
 
@@ -86,7 +87,23 @@ CheckFindings compare_sections(const agent::AgentConfig& config) {
   if (!document) return {document.error().lines(), {}};
   const auto partner = agent::read_agent_config(std::move(*document), config.places);
   if (!partner) return {partner.error().lines(), {}};
-  agent::PairComparison found = compare(config, *partner);
+  return compare_files(config, *partner);
+}
+
+// This node cannot resolve the names of the partner's own disks, so those are compared as text.
+CheckFindings compare_files(const agent::AgentConfig& own, const agent::AgentConfig& partner) {
+  using Kind = agent::Usage::Kind;
+  agent::PairComparison found = compare(own, partner);
+  const auto conflicts_by_name = [](const agent::AgentConfig& config) {
+    std::vector<agent::Conflict::User> users = agent::users_in(config.pair, config.pools);
+    std::erase_if(users,
+                  [](const auto& user) { return user.usage.kind != Kind::device && user.usage.kind != Kind::replica; });
+    for (agent::Conflict::User& user : users) user.usage.kind = Kind::name;
+    return agent::find_conflicts(users);
+  };
+  if (conflicts_by_name(own).empty()) {
+    for (const agent::Conflict& conflict : conflicts_by_name(partner)) found.problems.push_back(conflict.text);
+  }
   return {std::move(found.problems), std::move(found.remarks)};
 }
 
@@ -99,9 +116,9 @@ Exit check_pair(const Common& common, const std::string& one, const std::string&
     if (!*config) std::ranges::copy(config->error().lines(), std::back_inserter(problems));
   }
   if (first && second) {
-    agent::PairComparison found = compare(*first, *second);
+    CheckFindings found = compare_files(*first, *second);
     problems = std::move(found.problems);
-    remarks = std::move(found.remarks);
+    remarks = std::move(found.warnings);
     compare_keys(*first, *second, problems, remarks);
   }
   if (common.json) {

@@ -14,6 +14,7 @@ namespace hapair::cli {
 // Validates each file without inspecting devices or programs, and then checks that the two match.
 Exit check_pair(const Common& common, const std::string& one, const std::string& other);
 
+CheckFindings compare_files(const agent::AgentConfig& own, const agent::AgentConfig& partner);
 // For a file that describes both nodes: checks the partner's section, and compares the two.
 CheckFindings compare_sections(const agent::AgentConfig& config);
 

@@ -8,6 +8,7 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/base/os/text.h"
+#include "agent/rules/fence_option_rules.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/types/setup/plan_text.h"
@@ -193,12 +194,8 @@ Taken<PlannedFence> take_fence(std::string_view text) {
   auto options = split_fence_options(text.substr(fence.agent.size()));
   if (!options) return std::unexpected(options.error() + "; see " + fence.agent + " --help");
   fence.options = std::move(*options);
-  const auto names_system = [](const auto& option) {
-    return option.first == "systems_uri" || option.first == "systems-uri";
-  };
-  if (program.ends_with("/fence_redfish") && std::ranges::none_of(fence.options, names_system))
-    return std::unexpected(
-        not_allowed(fence.agent, "fence_redfish with an option such as systems_uri=/redfish/v1/Systems/1"));
+  if (const std::string problem = agent::system_choice_problem(program, fence.options); !problem.empty())
+    return std::unexpected(problem);
   return fence;
 }
 

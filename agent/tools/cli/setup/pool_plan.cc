@@ -14,12 +14,10 @@
 namespace hapair::cli {
 namespace {
 
-// Allows only shell-safe characters, because the resource agents pass these names to commands without quotes.
 bool is_volume_path(std::string_view text, std::size_t least_parts, std::size_t most_parts) {
   const std::vector<std::string> parts = parts_of(text, '/');
-  const auto plain = [](const std::string& part) { return letters_and(part, "._+-") && part.find_first_of(".-") != 0; };
   return parts.size() == static_cast<std::size_t>(std::ranges::count(text, '/')) + 1 && parts.size() >= least_parts &&
-         parts.size() <= most_parts && std::ranges::all_of(parts, plain);
+         parts.size() <= most_parts && std::ranges::all_of(parts, is_volume_name);
 }
 
 // The services that have `key` in one of their lists of keys.
@@ -48,11 +46,14 @@ Checked take_pool_key(const std::string& key, const std::string& value, PlannedP
   const std::map<std::string, std::string*, std::less<>> keys{
       {"name", &pool.name},          {"home", &pool.home}, {"device", &pool.device}, {"directory", &pool.directory},
       {"fstype", &pool.file_system}, {"lvm", &pool.lvm},   {"drbd", &pool.drbd},     {"zfs", &pool.zfs}};
-  for (const std::string& word : parts_of(value, ' ')) {
+  constexpr std::string_view kOtherSeparators = " \t\n;|&";
+  for (std::size_t at = value.find_first_of(kOtherSeparators); at != std::string::npos;
+       at = value.find_first_of(kOtherSeparators, at + 1)) {
+    const std::string word = value.substr(at + 1, value.find_first_of(kOtherSeparators, at + 1) - at - 1);
     if (const std::size_t equals = word.find('=');
-        equals != word.npos && !value.starts_with(word) && allowed_keys().contains(" " + word.substr(0, equals + 1)))
-      return std::unexpected(
-          fmt::format("{}: separate the settings by commas, not by spaces, as before {}", key, word));
+        equals != word.npos && allowed_keys().contains(" " + word.substr(0, equals + 1)))
+      return std::unexpected(fmt::format("{}: separate the settings by commas, not by {}, as before {}", key,
+                                         value[at] == ' ' ? "spaces" : in_json(value.substr(at, 1)), word));
   }
   if (key == "gateway") return {};
   if (key == "ip") return about_key(key, take_service_address(value, pool));

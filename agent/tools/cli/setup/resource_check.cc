@@ -27,7 +27,7 @@ constexpr int kMaxValidations = 32;
 
 class ResourceChecker {
  public:
-  explicit ResourceChecker(const agent::AgentConfig& config) : config_(config) {
+  ResourceChecker(const agent::AgentConfig& config, bool validates) : config_(config), validates_(validates) {
     places_.ocf_root = config.places.ocf_root;
   }
 
@@ -63,16 +63,7 @@ class ResourceChecker {
   }
 
   void check_agent(const agent::PoolConfig& pool, const ResourceConfig& resource) {
-    if (const std::string_view remedy = pacemaker_agent_remedy(resource); !remedy.empty())
-      return problem("type", fmt::format("{} works only as a Pacemaker resource; {}", resource.type, remedy));
-    const agent::TypeTraits& traits = agent::type_of(resource).traits;
-    if (traits.node_wide) {
-      if (const PoolName& first = node_wide_.try_emplace(resource.type, pool.name).first->second; first != pool.name)
-        problem("type",
-                fmt::format(
-                    "{} controls the whole node's service, so moving {} would stop it for {}; use it in one pool only",
-                    resource.type, pool.name.view(), first.view()));
-    }
+    if (!pacemaker_agent_remedy(resource).empty()) return;
     const Metadata& metadata = metadata_of(resource);
     if (!metadata.parameters) return;
     const auto problems = agent::parameter_problems(resource, *metadata.parameters);
@@ -81,7 +72,9 @@ class ResourceChecker {
       warn("type",
            resource.type + " can be promoted, but hapair only starts and stops it; make sure that this is enough");
     check_timeouts(resource, metadata.advice);
-    if (problems.empty() && traits.validates && ++validations_ <= kMaxValidations) validate(pool, resource);
+    if (validates_ && problems.empty() && agent::type_of(resource).traits.validates &&
+        ++validations_ <= kMaxValidations)
+      validate(pool, resource);
   }
 
   // Agents advise generous timeouts, so warn only below 1/20 of the advice. Such a value was usually meant as seconds.
@@ -128,12 +121,14 @@ class ResourceChecker {
   CheckFindings found_;
   std::string key_;  // the configuration key of the current resource
   std::map<std::string, Metadata> metadata_;
-  std::map<std::string, PoolName> node_wide_;  // by type: the first pool that uses it
+  bool validates_;
   int validations_ = 0;
 };
 
 }  // namespace
 
-CheckFindings check_resources(const agent::AgentConfig& config) { return ResourceChecker(config).run(); }
+CheckFindings check_resources(const agent::AgentConfig& config, bool validates) {
+  return ResourceChecker(config, validates).run();
+}
 
 }  // namespace hapair::cli

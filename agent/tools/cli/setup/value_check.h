@@ -1,4 +1,4 @@
-// Checks that this node has the password files and link addresses of its configuration.
+// Checks that this node has the link addresses of its configuration.
 #pragma once
 
 #include <map>
@@ -8,9 +8,6 @@
 #include "agent/types/setup/check_findings.h"
 
 namespace hapair::cli {
-
-std::vector<std::string> missing_password_files(const agent::AgentConfig& config);
-CheckFindings check_fence_options(const agent::AgentConfig& config, const std::vector<std::string>& expected = {});
 
 // This node's addresses on its rails and networks, normalized and without duplicates.
 std::vector<std::string> link_addresses(const agent::AgentConfig& config);

@@ -35,7 +35,11 @@ OcfResult act(const std::string& agent, const std::string& action) {
 
 std::string read_password(const char* prompt) {
   std::string line;
-  if (::isatty(STDIN_FILENO) != 1) return std::getline(std::cin, line) ? line : "";
+  if (::isatty(STDIN_FILENO) != 1) {
+    std::getline(std::cin, line);
+    if (line.ends_with('\r')) line.pop_back();
+    return line;
+  }
   const char* typed = ::getpass(prompt);
   return typed == nullptr ? "" : typed;
 }

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <random>
 
+#include "agent/types/access_change.h"
 #include "agent/types/block/target_settings.h"
 #include "agent/types/nfs/nfs_exports.h"
-#include "agent/types/resource_type.h"
 #include "agent/types/smb/smb_settings.h"
 #include "tests/unit/agent/types/files/settings_in.h"
 
@@ -118,10 +118,10 @@ TEST(AccessLists, AReloadCannotEmptyAList) {
   for (const auto& [type, key] :
        {std::pair{"iscsi-target", "initiators"}, {"nvme-target", "hosts"}, {"smb-server", "clients"}}) {
     for (const char* empty : {static_cast<const char*>(nullptr), "", " ,"}) {
-      EXPECT_EQ(agent::widened_access(pools(type, key, "one"), pools(type, key, empty)).size(), 1U);
-      EXPECT_TRUE(agent::widened_access(pools(type, key, "*"), pools(type, key, empty)).empty());
+      EXPECT_EQ(agent::access_change(pools(type, key, "one"), pools(type, key, empty)).refusals.size(), 1U);
+      EXPECT_TRUE(agent::access_change(pools(type, key, "*"), pools(type, key, empty)).refusals.empty());
     }
-    EXPECT_TRUE(agent::widened_access(pools(type, key, "one"), pools(type, key, "*")).empty());
+    EXPECT_TRUE(agent::access_change(pools(type, key, "one"), pools(type, key, "*")).refusals.empty());
   }
 }
 

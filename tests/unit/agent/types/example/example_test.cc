@@ -47,8 +47,9 @@ TEST_F(NewType, IsCoveredByTheSafetyChecks) {
 
 TEST_F(NewType, IsCheckedPreparedAndExplained) {
   const AgentConfig config = with_pool("black");
-  EXPECT_THAT(cli::check_types(config.pair, config.pools, config.source, config.state_dir, false).warnings,
-              ElementsAre(HasSubstr("too dark")));
+  EXPECT_THAT(
+      cli::check_types(config.pair, config.pools, config.source, config.state_dir, cli::ReviewDepth::file).warnings,
+      ElementsAre(HasSubstr("too dark")));
   EXPECT_THAT(cli::pending_preparation(config.pair, config.pools),
               Contains(Field(&cli::PreparationStep::command, ElementsAre("modprobe", "example"))));
   EXPECT_THAT(cli::client_help(config.pools[1]).commands, ElementsAre("connect 192.0.2.10"));

@@ -23,10 +23,10 @@ TEST(Exports, LinesHaveTheMeaningOfExports5) {
   for (const auto& [line, expected] : std::map<std::string, std::string>{
            {"/d/a 10.1.0.5(rw) 10.1.0.6", "/d/a 10.1.0.5(rw) 10.1.0.6(ro);"},
            {"/d/a/ -rw,all_squash  @staff *.Example.ORG(ro) # why",
-            "/d/a @staff(rw,all_squash) *.example.org(rw,all_squash,ro);"},
+            "/d/a *.example.org(rw,all_squash,ro) @staff(rw,all_squash);"},
            {"\"/d/my files\" [FD00:0::]/60(rw, anonuid=-2)", "/d/my\\040files fd00::/60(rw,anonuid=-2);"},
-           {"/d/a\\040#b 10.1.0.0/255.255.0.0(ro),host", "/d/a\\040\\043b 10.1.0.0/16(ro) host(ro);"},
-           {"# none\n/d/a *(ro)\n\n/d/a 10.1.0.5(rw)", "/d/a *(ro) 10.1.0.5(rw);"}}) {
+           {"/d/a\\040#b 10.1.0.0/255.255.0.0(ro),host", "/d/a\\040\\043b host(ro) 10.1.0.0/16(ro);"},
+           {"# none\n/d/a *(ro)\n\n/d/a 10.1.0.5(rw)", "/d/a 10.1.0.5(rw) *(ro);"}}) {
     const NfsExports parsed = parse("exports", line);
     EXPECT_EQ(text_of(parsed), expected);
     EXPECT_TRUE(parsed.problems.empty()) << line;

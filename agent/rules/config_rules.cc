@@ -1,0 +1,76 @@
+#include "agent/rules/config_rules.h"
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include "agent/rules/disk_record.h"
+#include "agent/rules/fence_option_rules.h"
+#include "agent/types/other/other_setup.h"
+#include "agent/types/pool_usages.h"
+#include "agent/types/setup/type_setup.h"
+
+namespace hapair::agent {
+namespace {
+
+// Agents that cannot work here, or not in two pools.
+void check_agent_kinds(const AgentConfig& config, std::vector<std::string>& problems) {
+  std::map<std::string, PoolName> node_wide;  // by type: the first pool that uses it
+  for (std::size_t p = 0; p < config.pools.size(); ++p) {
+    const PoolConfig& pool = config.pools[p];
+    for (std::size_t r = 0; r < pool.resources.size(); ++r) {
+      const ResourceConfig& resource = pool.resources[r];
+      const auto refuse = [&](const std::string& text) {
+        problems.push_back(config.source.remark(fmt::format("pools[{}].resources[{}].type", p, r), text));
+      };
+      if (const std::string_view remedy = cli::pacemaker_agent_remedy(resource); !remedy.empty())
+        refuse(fmt::format("{} works only as a Pacemaker resource; {}", resource.type, remedy));
+      if (!type_of(resource).traits.node_wide) continue;
+      if (const PoolName& first = node_wide.try_emplace(resource.type, pool.name).first->second; first != pool.name)
+        refuse(fmt::format(
+            "{} controls the whole node's service, so moving {} would stop it for {}; use it in one pool only",
+            resource.type, pool.name.view(), first.view()));
+    }
+  }
+}
+
+}  // namespace
+
+RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) {
+  RuleFindings result{cli::check_types(config.pair, config.pools, config.source, config.state_dir, options.depth),
+                      find_conflicts(config.pair, config.pools, options.members),
+                      find_served_storage(config.pools, options.members)};
+  std::vector<std::string>& problems = result.found.problems;
+  const auto refuse = [&](ResourceId id, const std::string& text) {
+    problems.push_back(config.source.remark(fmt::format("pools[{}].resources[{}]", id.pool, id.resource), text));
+  };
+  check_agent_kinds(config, problems);
+  for (const Conflict& conflict : result.conflicts)
+    refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
+  for (const auto& [resource, text] : result.storage.outside) refuse(resource, text);
+  std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
+  check_fence_options(config, options.expected_files, result.found);
+  return result;
+}
+
+std::string sentence_of(const std::string& problem) {
+  for (const char* section : {": pools[", ": fencing.", ": alerts["}) {
+    const std::size_t key = problem.find(section);
+    const std::size_t end = key == std::string::npos ? key : problem.find(": ", key + 1);
+    if (end != std::string::npos) return problem.substr(end + 2);
+  }
+  const std::size_t end = problem.find(": ");
+  return problem.starts_with('/') && end != std::string::npos ? problem.substr(end + 2) : problem;
+}
+
+std::vector<std::string> new_problems(const std::vector<std::string>& old, const std::vector<std::string>& problems) {
+  std::multiset<std::string> known;
+  for (const std::string& problem : old) known.insert(sentence_of(problem));
+  std::vector<std::string> fresh;
+  for (const std::string& problem : problems) {
+    if (known.extract(sentence_of(problem)).empty()) fresh.push_back(problem);
+  }
+  return fresh;
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,33 @@
+// The rules for one configuration, whichever command or editor made it. `hapair init`, `check`, `apply` with the
+// commands that use it, and a reload all refuse what these refuse. hapaird still starts with it, and reports it.
+#pragma once
+
+#include <string>
+#include <vector>
+#include "agent/config/agent_config.h"
+#include "agent/storage/conflicts.h"
+#include "agent/types/served_storage.h"
+#include "agent/types/setup/review.h"
+
+namespace hapair::agent {
+
+struct RuleOptions {
+  cli::ReviewDepth depth = cli::ReviewDepth::file;
+  MemberDisks members{};                      // as far as they are known
+  std::vector<std::string> expected_files{};  // password files that are about to be installed
+};
+
+struct RuleFindings {
+  cli::CheckFindings found;  // includes the next two
+  std::vector<Conflict> conflicts;
+  ServedStorage storage;
+};
+
+RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options);
+
+// The problems that are not among `old`, wherever they stand in the file.
+std::vector<std::string> new_problems(const std::vector<std::string>& old, const std::vector<std::string>& problems);
+// A problem without its file, line and key.
+std::string sentence_of(const std::string& problem);
+
+}  // namespace hapair::agent

@@ -1,0 +1,15 @@
+// Finds who would gain access through a change of the pools. Pure.
+#pragma once
+
+#include "agent/types/resource_type.h"
+
+namespace hapair::agent {
+
+struct AccessChange {
+  Lines widenings;  // a sentence for each client that gains a right
+  Lines refusals;   // removals that would have that effect
+};
+
+AccessChange access_change(const PoolList& active, const PoolList& next);
+
+}  // namespace hapair::agent
