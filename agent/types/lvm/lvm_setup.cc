@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <sstream>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/files/settings.h"

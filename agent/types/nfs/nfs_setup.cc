@@ -66,7 +66,7 @@ std::vector<std::string> planned_exports(const PlannedPool& pool, const std::str
     if (const auto kept = pool.kept_identities.find(path); kept != pool.kept_identities.end())
       line = files::with_export_id(line, kept->second);
     else if (pool_id != kFixedPoolId && !is_whole_pool(line, pool.served_directory()))
-      line = files::with_export_id(line, files::export_id_for(pool_id + path));
+      line = files::with_export_id(line, files::export_id_for(fmt::format("{}{}", pool_id, path)));
   }
   return lines;
 }

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <iterator>
 
+#include "agent/core/model/transitions.h"
 #include "agent/tools/cli/setup/pool_checks.h"
 #include "agent/tools/client/contact.h"
 #include "agent/types/pool_usages.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/config/accepted_config.h"
 
 namespace hapair::cli {
