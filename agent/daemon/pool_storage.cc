@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "agent/config/config_hash.h"
-#include "ccm/base/escape.h"
 
 namespace hapair::agent {
 namespace {
@@ -35,18 +34,6 @@ Locations pair_wide_locations(const PoolConfig& pool, Resolver& resolver) {
   }
   std::erase_if(locations, is_node_local);
   return locations;
-}
-
-// Conflicts and storage outside a pool have findings of their own.
-std::vector<std::string> problems_beside_storage(const RuleFindings& rules) {
-  std::set<std::string> reported;
-  for (const Conflict& conflict : rules.conflicts) reported.insert(escaped(conflict.text));
-  for (const auto& [resource, text] : rules.storage.outside) reported.insert(escaped(text));
-  std::vector<std::string> problems;
-  for (const std::string& problem : rules.found.problems) {
-    if (!reported.contains(sentence_of(problem))) problems.push_back(sentence_of(problem));
-  }
-  return problems;
 }
 
 }  // namespace
@@ -108,6 +95,7 @@ void PoolStorage::review_in_background() {
       [this, began = clock_.now()](Review review) {
         awaits_review_ = false;
         other_problems_ = problems_beside_storage(review.rules);
+        for (std::string& problem : other_problems_) problem = sentence_of(problem);
         served_ = std::move(review.rules.storage);
         guard_.take(began, std::move(review.rules.conflicts));
         caches_ = std::move(review.caches);
@@ -194,7 +182,7 @@ void PoolStorage::after_action(ResourceId id, ResourceAction action, const Actio
 
 // A problem that the pair has already must not block another repair. A conflict must, because a reload acts on it.
 std::vector<std::string> PoolStorage::problems_in(const AgentConfig& next) const {
-  const RuleOptions options{.members = survey_.reports().members};
+  const RuleOptions options{.members = survey_.reports().members, .active_pools = config_.pools};
   const RuleFindings rules = check_rules(next, options);
   std::vector<std::string> problems;
   problems.reserve(rules.conflicts.size());

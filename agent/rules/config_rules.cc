@@ -9,6 +9,7 @@
 #include "agent/types/other/other_setup.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
+#include "ccm/base/escape.h"
 
 namespace hapair::agent {
 namespace {
@@ -39,7 +40,7 @@ void check_agent_kinds(const AgentConfig& config, std::vector<std::string>& prob
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) {
   RuleFindings result{cli::check_types(config.pair, config.pools, config.source, config.state_dir, options.depth),
                       find_conflicts(config.pair, config.pools, options.members),
-                      find_served_storage(config.pools, options.members)};
+                      find_served_storage(config.pools, options.members, options.active_pools)};
   std::vector<std::string>& problems = result.found.problems;
   const auto refuse = [&](ResourceId id, const std::string& text) {
     problems.push_back(config.source.remark(fmt::format("pools[{}].resources[{}]", id.pool, id.resource), text));
@@ -51,6 +52,17 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
   check_fence_options(config, options.expected_files, result.found);
   return result;
+}
+
+std::vector<std::string> problems_beside_storage(const RuleFindings& rules) {
+  std::set<std::string> reported;
+  for (const Conflict& conflict : rules.conflicts) reported.insert(escaped(conflict.text));
+  for (const auto& [resource, text] : rules.storage.outside) reported.insert(escaped(text));
+  std::vector<std::string> problems;
+  for (const std::string& problem : rules.found.problems) {
+    if (!reported.contains(sentence_of(problem))) problems.push_back(problem);
+  }
+  return problems;
 }
 
 std::string sentence_of(const std::string& problem) {

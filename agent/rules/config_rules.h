@@ -15,6 +15,7 @@ struct RuleOptions {
   cli::ReviewDepth depth = cli::ReviewDepth::file;
   MemberDisks members{};                      // as far as they are known
   std::vector<std::string> expected_files{};  // password files that are about to be installed
+  PoolList active_pools{};                    // those that the configuration would replace
 };
 
 struct RuleFindings {
@@ -25,6 +26,8 @@ struct RuleFindings {
 
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options);
 
+// All but the conflicts, and the storage outside its pool.
+std::vector<std::string> problems_beside_storage(const RuleFindings& rules);
 // The problems that are not among `old`, wherever they stand in the file.
 std::vector<std::string> new_problems(const std::vector<std::string>& old, const std::vector<std::string>& problems);
 // A problem without its file, line and key.

@@ -46,15 +46,15 @@ class Resolver {
   const std::vector<MountEntry>& mounts();
   const std::vector<BlockDevice>& devices();
 
- private:
   struct Followed {
     std::string path;
     bool complete = true;  // false: it enters a file system that may hang
   };
+  Followed follow(const std::string& path);
 
+ private:
   // The target of a link, or an empty text for anything else. Nothing for a folder that may hang.
   const std::optional<std::string>& link_at(const std::string& path);
-  Followed follow(const std::string& path);
   bool may_hang(const std::string& directory);
   Locations device_locations(const Usage& usage);
   Locations volume_locations(const std::string& name);

@@ -89,6 +89,8 @@ class ResourceType {
   [[nodiscard]] virtual Usages served_storage(const ResourceConfig&) const { return {}; }
   // The devices, volume groups, ZFS pools and mounts that it makes available where the pool runs.
   [[nodiscard]] virtual Usages provided_storage(const ResourceConfig& resource) const;
+  // For a mount without storage of its own: the folder that it shows, or an empty text if it is in memory.
+  [[nodiscard]] virtual std::optional<std::string> mount_source(const ResourceConfig&) const { return {}; }
   // Whether its clients have no TCP connections, by which hapair counts them.
   [[nodiscard]] virtual bool hides_clients(const ResourceConfig&) const { return false; }
 

@@ -5,6 +5,8 @@
 #include <array>
 #include <filesystem>
 #include <iterator>
+#include <map>
+#include <ranges>
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/tool_reports.h"
 #include "agent/types/drbd/drbd_config.h"
@@ -45,6 +47,10 @@ class PoolLayers {
   PoolLayers(const PoolConfig& pool, Resolver& resolver) : resolver_(resolver), drbd_(drbd_of(pool)) {
     for (const ResourceConfig& resource : pool.resources) {
       const ResourceType& type = namesake_of(resource);
+      if (const auto source = type.mount_source(resource)) {
+        mount_sources_[resolver_.follow(resource.parameter(type.traits.mount_parameter)).path] = *source;
+        continue;
+      }
       std::ranges::move(type.provided_storage(resource), std::back_inserter(provided_));
       has_unknown_layer_ |= resource.kind == ResourceKind::ocf && resource.provider != "hapair" &&
                             type.traits.creates_storage && type.traits.service.empty() &&
@@ -59,16 +65,25 @@ class PoolLayers {
   [[nodiscard]] bool is_replicated() const { return drbd_.has_value(); }
   [[nodiscard]] bool has_unknown_layer() const { return has_unknown_layer_; }
 
+  // The mount table then says nothing about this configuration.
+  void note_change_from(const PoolLayers& active) {
+    mounts_change_ = provided_ != active.provided_ || mount_sources_ != active.mount_sources_;
+  }
+
   // False while a reload has yet to replace them.
   bool are_mounted() {
-    return std::ranges::all_of(provided_, [this](const Usage& storage) {
+    return !mounts_change_ && std::ranges::all_of(provided_, [this](const Usage& storage) {
       if (storage.kind == Usage::Kind::zfs_pool) return is_zfs_pool_imported(storage.name);
       return storage.kind != Usage::Kind::mount_point || resolver_.mount_at(storage.name) != nullptr;
     });
   }
 
   bool provides(const std::string& path) {
-    const auto has_it = [&path](const Usage& storage) { return is_named_in(storage, path); };
+    const std::string origin = origin_of(path);
+    const auto has_it = [&](const Usage& storage) {
+      return storage.kind == Usage::Kind::mount_point ? contains_location(resolver_.follow(storage.name).path, origin)
+                                                      : is_named_in(storage, path);
+    };
     if (std::ranges::any_of(provided_, has_it)) return true;
     const auto device = resolver_.device_of({Usage::Kind::device, path});
     return device && provides(*device);
@@ -78,6 +93,7 @@ class PoolLayers {
   std::string device_problem(const std::string& path, bool served) {
     if (provides(path)) return {};
     const auto device = resolver_.device_of({Usage::Kind::device, path});
+    if (served && !device && is_plain_file(path)) return folder_problem(path, true);
     const bool is_zvol = path.starts_with("/dev/zvol/");
     const bool may_be_file = !path.starts_with("/dev/") && has(Usage::Kind::zfs_pool);
     if (!device && (has_unknown_layer_ || may_be_file || (!served && !is_zvol))) return {};
@@ -91,12 +107,16 @@ class PoolLayers {
 
   // `is_served`: its server runs on this node, so the mount table shows where clients write.
   std::string folder_problem(const std::string& path, bool is_served) {
-    const MountEntry* mount = resolver_.mount_of(path);
-    if (mount != nullptr && is_cluster_file_system(mount->type)) return {};
-    const bool inside = is_served && mount != nullptr
-                            ? provides(*mount) || (has_unknown_layer_ && mount->point != "/")
-                            : has_unknown_layer_ || has(Usage::Kind::zfs_pool) || provides(path);
-    if (inside) return {};
+    const std::string followed = resolver_.follow(path).path;
+    for (const auto& [directory, source] : mount_sources_) {
+      if (!overlap({directory}, {followed})) continue;
+      if (source.empty() || !has_folder(source, is_served))
+        return fmt::format(
+            "{} shows {}, which is not on a file system of this pool, so clients would find other files after a "
+            "move; remove that mount",
+            directory, source.empty() ? "this node's memory" : source);
+    }
+    if (has_folder(origin_of(path), is_served)) return {};
     return fmt::format(
         "{} is not on a file system of this pool, so clients would find other files after a move; mount "
         "the pool's storage there, or serve a folder of it",
@@ -121,6 +141,28 @@ class PoolLayers {
 
  private:
   [[nodiscard]] bool has(Usage::Kind kind) const { return std::ranges::count(provided_, kind, &Usage::kind) > 0; }
+
+  // Follows links, and a bind mount of the pool.
+  std::string origin_of(const std::string& path) {
+    std::string followed = resolver_.follow(path).path;
+    for (const auto& [directory, source] : mount_sources_ | std::views::reverse) {
+      if (contains_location(directory, followed))
+        return resolver_.follow(source + followed.substr(directory.size())).path;
+    }
+    return followed;
+  }
+
+  bool is_plain_file(const std::string& path) {
+    std::error_code ignored;
+    return resolver_.follow(path).complete && std::filesystem::is_regular_file(path, ignored);
+  }
+
+  bool has_folder(const std::string& path, bool is_served) {
+    const MountEntry* mount = resolver_.mount_of(path);
+    if (mount != nullptr && is_cluster_file_system(mount->type)) return true;
+    if (is_served && mount != nullptr) return provides(*mount) || (has_unknown_layer_ && mount->point != "/");
+    return has_unknown_layer_ || has(Usage::Kind::zfs_pool) || provides(path);
+  }
 
   bool provides(const BlockDevice& device) {
     const std::string volume = device.volume_name();
@@ -160,7 +202,9 @@ class PoolLayers {
   std::optional<DrbdConfig> drbd_;
   Usage replica_;
   Usages provided_;
+  std::map<std::string, std::string> mount_sources_;  // by mount point; see ResourceType::mount_source
   std::string first_disk_;
+  bool mounts_change_ = false;
   bool has_unknown_layer_ = false;  // an agent may provide storage that hapair does not know
 };
 
@@ -237,11 +281,13 @@ Lines plain_disks(const PoolConfig& pool) {
   return paths;
 }
 
-ServedStorage find_served_storage(const PoolList& pools, const MemberDisks& members) {
+ServedStorage find_served_storage(const PoolList& pools, const MemberDisks& members, const PoolList& active) {
   ServedStorage found;
   Resolver resolver(usages_in(pools), members);
   for (PoolIndex p = 0; p < pools.size(); ++p) {
     PoolLayers layers(pools[p], resolver);
+    if (const auto old = std::ranges::find(active, pools[p].name, &PoolConfig::name); old != active.end())
+      layers.note_change_from(PoolLayers(*old, resolver));
     for (std::size_t r = 0; r < pools[p].resources.size(); ++r)
       inspect_resource({p, r}, pools[p].resources[r], layers, resolver, members, found);
   }

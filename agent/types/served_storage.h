@@ -24,7 +24,8 @@ struct ServedStorage {
   std::vector<SharedDisk> shared_disks;  // those that exist on this node
 };
 
-ServedStorage find_served_storage(const PoolList& pools, const MemberDisks& members = {});
+// `active`: the pools that `pools` would replace. The mount table may still show their file systems.
+ServedStorage find_served_storage(const PoolList& pools, const MemberDisks& members = {}, const PoolList& active = {});
 
 // The paths of served disks that certainly do not depend on a layer of the pool.
 Lines plain_disks(const PoolConfig& pool);

@@ -293,7 +293,7 @@ class Restore(Jobs):
             self.pair.replace(node, cables, f"10.0.0.1{NUMBERS[node]}")
 
     def files(self, node):
-        return self.pair.shell(node, "cd /etc/hapair; stat -c '%n %a %U' *; cksum *")
+        return self.pair.shell(node, "cd /etc/hapair; stat -c '%n %a %U' . *; find * -type f -exec cksum {} +")
 
     def test_the_name_of_a_backup_may_be_relative_but_no_pipe(self):
         self.set_up_pair()
@@ -321,17 +321,22 @@ class Restore(Jobs):
     def test_every_named_file_returns_with_its_mode(self):
         for node in NUMBERS:
             self.pair.shell(node, f"""mkdir /etc/hapair; cd /etc/hapair; echo key-of-{node} >host-key
-                chmod 640 host-key
+                chmod 640 host-key; chmod 750 .; mkdir -m 700 private; cp host-key private/more
                 for name in password alert veto; do printf '#!/bin/sh\\n' >$name; chmod 750 $name; done
                 printf '#!/bin/sh\\nexec {self.pair.folder}/fence_test\\n' >fence; chmod 700 fence""")
         options = "password_script=/etc/hapair/password identity_file=/etc/hapair/host-key ssh_path=/usr/bin/env"
         self.hapair("alpha", *(word.replace(f'{self.pair.folder}/fence_test password="{PASSWORD}"',
                                             f"/etc/hapair/fence {options}")
                                for word in self.init_words("alpha")), "--apply")
-        self.edit("alpha", '"pools":', '"alerts": [{"path": "/etc/hapair/alert"}], "pools":')
+        self.edit("alpha", '"pools":', '"alerts": [{"path": "/etc/hapair/alert", "options": '
+                  '{"token_file": "/etc/hapair/private/more"}}], "pools":')
         self.edit("alpha", '"home":', '"vetoes": [{"name": "mine", "program": ["/etc/hapair/veto"]}], "home":')
         self.hapair("alpha", "apply")
         backup = str(self.pair.folder / "pair.backup")
+        for node in NUMBERS:  # these servers have their own /var/lib
+            self.pair.shell(node, """mkdir -p /var/lib/dpkg/info; cd /var/lib/dpkg
+                echo /usr/bin/env >info/coreutils.list
+                printf 'Package: coreutils\\nStatus: install ok installed\\nVersion: 1\\n' >status""")
         self.assertIn("/usr/bin/env (it belongs to the package coreutils)",
                       self.hapair("beta", "backup", backup).stdout)
         before = [self.pair.shell(node, "rm -f /etc/hapair/*~") + self.files(node) for node in NUMBERS]
@@ -353,6 +358,7 @@ class Restore(Jobs):
         self.hapair("alpha", "apply")
         self.assertEqual([self.pair.shell(node, "cat /etc/hapair/bmc") for node in NUMBERS],
                          ["password-of-alpha\n", "newer\n"])
+        self.assertEqual(self.pair.shell("beta", "cat /etc/hapair/bmc.from-backup"), "password-of-beta\n")
         self.assert_applied("beta")
 
     def test_two_fresh_servers_serve_the_disks(self):
@@ -364,7 +370,7 @@ class Restore(Jobs):
         self.pair.shell("alpha", "echo data >/var/lib/pool-a/file; sync /var/lib/pool-a/file /var/lib/pool-a")
         backup, text = str(self.pair.folder / "pair.backup"), self.text("alpha")
         self.assertIn("is not a backup", self.hapair("beta", "backup", FILE, status=1).stderr)
-        self.assertEqual(len(json.loads(self.hapair("beta", "backup", backup, "--json").stdout)["files"]), 4)
+        self.assertEqual(len(json.loads(self.hapair("beta", "backup", backup, "--json").stdout)["files"]), 6)
         self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
         self.edit("alpha", '"pair":', ' "pair":')
         self.assertIn("hapair join", self.hapair("beta", "restore", backup, "--yes", status=1).stderr)

@@ -38,7 +38,7 @@ class WithoutDaemons(Servers):
 
     def set_up(self, *pools):
         for node in NUMBERS:
-            self.pair.shell(node, f"""mkdir -p /etc/hapair; echo {node} >/etc/hapair/node; cd /usr/local/bin
+            self.pair.shell(node, f"""mkdir -p /etc/hapair; rm -f {FILE}; echo {node} >/etc/hapair/node; cd /usr/local/bin
                 for name in drbdadm rpc.nfsd smbd lvm zpool; do command -v $name || cp /bin/true $name; done""")
         self.init(pools).check_returncode()
         self.pair.shell("beta", "umask 077; base64 -d >/etc/hapair/pair.key",
@@ -230,6 +230,33 @@ class RunningPair(Servers):
         self.pair.shell("alpha", "hapair reload; umount /var/lib/office/office")
         self.hapair("alpha", "apply")
         self.wait_ok()
+
+    def test_a_mount_on_a_served_share_can_be_removed(self):
+        self.set_up_pair()
+        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb")
+        before = self.text("alpha")
+        mount = {"name": "more", "type": "ocf:hapair:filesystem", "parameters": {
+            "device": self.pair.disk("more"), "directory": "/var/lib/office/office", "fstype": "ext4"}}
+        self.edit("alpha", '{"name": "smb"', json.dumps(mount) + ', {"name": "smb"')
+        self.hapair("alpha", "apply")
+        self.pair.shell("alpha", f"cat >{FILE}", before)
+        self.hapair("alpha", "apply")
+        self.assertNotIn("/var/lib/office/office", self.pair.shell("alpha", "cat /proc/mounts"))
+        self.wait_ok()
+
+    def test_a_problem_of_the_active_configuration_blocks_no_removal_and_no_join(self):
+        self.set_up_pair()
+        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb,share=docs,share=old")
+        for node in NUMBERS:
+            self.edit(node, '"docs"', '"docs(writer=alice)"')
+            self.pair.shell(node, f"systemctl stop hapaird; rm {FILE}.applied; systemctl start hapaird")
+        self.wait_finding("warning", "writer= alone")
+        self.hapair("alpha", "share", "add", "office", "share=new", status=78)
+        self.hapair("alpha", "share", "remove", "office", "share=old")
+        self.pair.replace("beta", self.pair.destroy("beta"), "10.0.0.12")
+        done = self.hapair("alpha", "join")
+        self.assertIn("writer= alone", done.stdout + done.stderr)
+        self.assertEqual(self.text("beta"), self.text("alpha"))
 
 
 class Edits(unittest.TestCase):

@@ -1,11 +1,15 @@
 // hapair's and Debian's agents for mounts.
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
 namespace {
+
+bool is_bind_mount(const ResourceConfig& resource) {
+  const std::string options = "," + resource.parameter("options") + ",";
+  return options.contains(",bind,") || options.contains(",rbind,");
+}
 
 // Empty for a bind mount, and for a file system that several nodes may mount.
 std::string file_system_device(const ResourceConfig& resource) {
@@ -13,10 +17,7 @@ std::string file_system_device(const ResourceConfig& resource) {
                                                              "tmpfs", "lustre", "glusterfs", "ceph", "overlay", "zfs"};
   constexpr std::array<std::pair<std::string_view, std::string_view>, 4> kTags{
       {{"-U", "uuid"}, {"--uuid", "uuid"}, {"-L", "label"}, {"--label", "label"}}};
-  const std::string options = "," + resource.parameter("options") + ",";
-  if (std::ranges::count(kWithoutOwnDisk, resource.parameter("fstype")) > 0 || options.contains(",bind,") ||
-      options.contains(",rbind,"))
-    return {};
+  if (std::ranges::count(kWithoutOwnDisk, resource.parameter("fstype")) > 0 || is_bind_mount(resource)) return {};
   std::string device = resource.parameter("device");
   for (const auto& [option, folder] : kTags) {
     const std::size_t value = device.find_first_not_of(" =", option.size());
@@ -59,10 +60,8 @@ std::optional<BlockDevice> earlier_path(const BlockDevice& named, const std::set
 }
 
 // Whether a resource serves a folder of this mount, and needs each change to be on disk when its call returns.
-bool must_be_synchronous(const ResourceConfig& mount, const PoolList& pools) {
-  const auto normal = [](const std::string& path) {
-    return std::filesystem::path(path + "/").lexically_normal().string();
-  };
+bool must_be_synchronous(const ResourceConfig& mount, const PoolList& pools, Resolver& resolver) {
+  const auto normal = [&resolver](const std::string& path) { return resolver.follow(path).path + "/"; };
   const std::string directory = normal(mount.parameter("directory"));
   return std::ranges::any_of(pools, [&](const PoolConfig& pool) {
     return std::ranges::any_of(pool.resources, [&](const ResourceConfig& server) {
@@ -81,6 +80,10 @@ class Filesystem final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return false; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  std::optional<std::string> mount_source(const ResourceConfig& resource) const override {
+    if (is_bind_mount(resource)) return resource.parameter("device");
+    return resource.parameter("fstype") == "tmpfs" ? std::optional("") : std::nullopt;
+  }
   // Two pools may mount the same network file system.
   Usages exclusive_names(const ResourceConfig& resource) const override {
     const std::string device = resource.parameter("device");
@@ -104,7 +107,7 @@ class Filesystem final : public ResourceType {
     if (mount == nullptr && named && action == ResourceAction::start) used = earlier_path(*named, recorded, resolver);
     ParameterList corrections;
     if (const std::string given = resource.parameter("options");
-        action == ResourceAction::start && must_be_synchronous(resource, pools))
+        action == ResourceAction::start && must_be_synchronous(resource, pools, resolver))
       corrections.emplace_back("options", given.empty() ? "sync" : given + ",sync");
     if (!used) return corrections;
     const bool same_disk = named && resolver.locations_of(*named) == resolver.locations_of(*used);

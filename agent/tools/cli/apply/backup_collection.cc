@@ -48,6 +48,10 @@ void collect_file(const std::string& path, bool needed, CollectedFiles& files) {
   } else if (auto content = read_file(path, kLargestSavedBytes)) {
     files.contents[path] = std::move(*content);
     files.attributes[path] = attributes_of(info);
+    for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+      const std::string folder = path.substr(0, end + 1);
+      if (::stat(folder.c_str(), &info) == 0) files.attributes[folder] = attributes_of(info);
+    }
   } else {
     files.left_out[path] = content.error();
   }

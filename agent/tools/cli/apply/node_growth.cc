@@ -1,6 +1,5 @@
 #include "agent/tools/cli/apply/node_growth.h"
 
-#include <fmt/core.h>
 #include <algorithm>
 #include "agent/core/model/transitions.h"
 #include "agent/rules/config_rules.h"
@@ -47,14 +46,16 @@ std::expected<PoolConfig, std::string> pool_for_growth(const Common& common, con
   const auto config = active_config(common, "hapaird");
   for (std::size_t i = 0; config && i < config->pools.size(); ++i) {
     if (config->pools[i].name.view() != name) continue;
-    // Another pool's problem must not keep this one full.
+    // More space would put more data at risk. No other problem may keep a pool full.
     const agent::RuleFindings rules =
         agent::check_rules(*config, {.members = agent::ask_tools(agent::usages_in(config->pools)).members});
     for (const agent::Conflict& conflict : rules.conflicts) {
-      if (conflict.earlier.resource && conflict.earlier.resource->pool == i) return std::unexpected(conflict.text);
+      for (const auto& resource : {conflict.earlier.resource, conflict.later.resource}) {
+        if (resource && resource->pool == i) return std::unexpected(conflict.text);
+      }
     }
-    for (const std::string& problem : rules.found.problems) {
-      if (problem.contains(fmt::format(": pools[{}].", i))) return std::unexpected(agent::sentence_of(problem));
+    for (const auto& [resource, text] : rules.storage.outside) {
+      if (resource.pool == i) return std::unexpected(text);
     }
     return config->pools[i];
   }

@@ -11,6 +11,7 @@
 #include "agent/health/hold_list.h"
 #include "agent/health/readiness/need_check.h"
 #include "agent/rules/change_rules.h"
+#include "agent/rules/config_rules.h"
 #include "agent/rules/fence_option_rules.h"
 #include "agent/tools/cli/apply/config_text.h"
 #include "agent/tools/cli/apply/daemon_control.h"
@@ -213,6 +214,16 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   if (!change.at_once.empty()) plan.activation = Activation::reload;
   if (!change.by_restart.empty() || plan.links_change || uses_another_key(*status) || !status->ccm().running())
     plan.activation = Activation::restart;
+}
+
+void tolerate_active_problems(const Common& common, bool for_new_node, NodePlan& plan) {
+  const auto active = plan.problems.empty() ? std::nullopt : active_config(common, "hapaird");
+  if (!active) return;
+  const std::vector<std::string> known = for_new_node ? agent::problems_beside_storage(agent::check_rules(*active, {}))
+                                                      : check_node(*active, {.only_problems = true}).found.problems;
+  std::vector<std::string> fresh = agent::new_problems(known, plan.problems);
+  std::ranges::move(agent::new_problems(fresh, plan.problems), std::back_inserter(plan.warnings));
+  plan.problems = std::move(fresh);
 }
 
 NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedConfig& staged) {

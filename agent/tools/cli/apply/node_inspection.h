@@ -19,5 +19,8 @@ std::vector<std::string> unready_changed_pools(const Common& common, const agent
                                                bool prepared = true);
 
 std::vector<std::string> new_mailbox_disks(const Common& common, const agent::AgentConfig& next);
+// Turns the problems that this node runs with already into warnings, so that they block no repair. With `for_new_node`,
+// those of the storage remain, because a move to that node would lose data.
+void tolerate_active_problems(const Common& common, bool for_new_node, NodePlan& plan);
 
 }  // namespace hapair::cli

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -44,17 +45,31 @@ FileAttributes attributes_for(const Delivery& delivery, const std::string& path)
   return {0600, of_dashboard ? "hapair-dashboard" : "", of_dashboard ? "hapair-dashboard" : ""};
 }
 
-std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
-                                             const FileAttributes& attributes) {
+bool set_owner(const std::string& path, const FileAttributes& attributes) {
   const passwd* user = ::getpwnam(attributes.user.c_str());
   const group* owners = ::getgrnam(attributes.group.c_str());
+  return ::chown(path.c_str(), user != nullptr ? user->pw_uid : ::geteuid(),
+                 owners != nullptr ? owners->gr_gid : ::getegid()) == 0;
+}
+
+// A folder may be all that protects a file. Their attributes are saved under names that end with a slash.
+std::expected<void, std::string> create_folders_for(const std::string& path, const Delivery& delivery) {
+  for (const auto& [folder, attributes] : delivery.attributes) {
+    if (!folder.ends_with('/') || !path.starts_with(folder) || path_exists(folder)) continue;
+    if (::mkdir(folder.c_str(), 0700) != 0 || !set_owner(folder, attributes) ||
+        ::chmod(folder.c_str(), attributes.mode & 0777U) != 0)
+      return std::unexpected(errno_text(folder));
+  }
+  return {};
+}
+
+std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
+                                             const FileAttributes& attributes) {
   // The file gets its name last, so that a repeated restore finds it whole or not at all.
   const std::string draft = path + ".restored~";
   ::unlink(draft.c_str());
   if (auto done = install_file(draft, content, attributes.mode & 0777U); !done) return done;
-  if (::chown(draft.c_str(), user != nullptr ? user->pw_uid : ::geteuid(),
-              owners != nullptr ? owners->gr_gid : ::getegid()) != 0 ||
-      ::rename(draft.c_str(), path.c_str()) != 0)
+  if (!set_owner(draft, attributes) || ::rename(draft.c_str(), path.c_str()) != 0)
     return std::unexpected(errno_text(path));
   ::syncfs(Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC)).get());
   return {};
@@ -147,8 +162,10 @@ std::expected<RestorePlan, std::string> plan_restore(const Common& common, const
 std::expected<void, std::string> restore_files(const Common& common, const Delivery& delivery) {
   if (auto fresh = check_restorable(common, delivery); !fresh) return fresh;
   for (const auto& [path, content] : delivery.secrets) {
-    if (path_exists(path)) continue;
-    if (auto done = create_file(path, content, attributes_for(delivery, path)); !done) return done;
+    const std::string target = has_other_content(path, content) ? path + kBackupCopySuffix : path;
+    if (path_exists(target)) continue;
+    if (auto done = create_folders_for(path, delivery); !done) return done;
+    if (auto done = create_file(target, content, attributes_for(delivery, path)); !done) return done;
   }
   return {};
 }

@@ -8,6 +8,9 @@
 
 namespace hapair::cli {
 
+// A server keeps its own file. The backup's copy is put beside it, under a name with this ending.
+inline constexpr const char* kBackupCopySuffix = ".from-backup";
+
 // Fails unless this node is fresh, or an interrupted restore of the same backup has configured it.
 std::expected<void, std::string> check_restorable(const Common& common, const Delivery& delivery);
 // Also checks the configuration as `hapair apply` would after the restore, with copies of the files in memory.

@@ -13,6 +13,7 @@
 #include "agent/tools/cli/apply/apply_order.h"
 #include "agent/tools/cli/apply/apply_report.h"
 #include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/apply/node_inspection.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/apply/settling.h"
 #include "agent/tools/cli/apply/shared_disks.h"
@@ -104,6 +105,8 @@ class PairApply {
         if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];
       }
       auto plan = nodes_.at(node).plan(delivery);
+      if (plan && (request_.only_removes || request_.replaces_server))
+        tolerate_active_problems(common_, request_.replaces_server, *plan);
       for (const std::string& problem : plan ? plan->problems : std::vector{plan.error()})
         problems.push_back(delivery.node + ": " + problem);
       if (plan) plans_.at(node) = std::move(*plan);

@@ -36,6 +36,7 @@ struct ApplyRequest {
   bool replaces_server = false;
   std::string repeat_with = "repeat the command";
   std::string error_if_unchanged{};  // set if it is a mistake that both nodes have this file already
+  bool only_removes = false;
 };
 // The file that hapair init wrote for the partner.
 std::string partner_file_of(const Common& common, const agent::AgentConfig& config);

@@ -92,6 +92,7 @@ Exit remove_pool_from_pair(const Common& common, const PoolEditOptions& options)
   auto request = request_for(common, *pair, file.text());
   if (request) {
     request->removed_pool = options.pool;
+    request->only_removes = true;
     request->notes.push_back("The data of " + options.pool + " stays on its disks." +
                              identity_note(pair->config, options.pool));
   }

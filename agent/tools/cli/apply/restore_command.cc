@@ -9,6 +9,7 @@
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/backup_file.h"
 #include "agent/tools/cli/apply/node_files.h"
+#include "agent/tools/cli/apply/node_restore.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "ccm/base/crc32c.h"
 #include "ccm/base/join.h"
@@ -112,10 +113,9 @@ class Restore {
 
   void take_plan(const std::string& node, const RestorePlan& plan) {
     if (!plan.new_files.empty()) notes_.push_back(fmt::format("{} gets {}.", node, joined(plan.new_files)));
-    if (!plan.kept_files.empty())
+    for (const std::string& path : plan.kept_files)
       notes_.push_back(
-          fmt::format("{} keeps its own {}. To use the backup's instead, remove that and repeat the command.", node,
-                      joined(plan.kept_files)));
+          fmt::format("{0} keeps its own {1}, and gets the backup's as {1}{2}.", node, path, kBackupCopySuffix));
     std::map<std::string, std::string> left_out = backup_.left_out[node];
     for (const std::string& path : plan.missing_files) left_out[path] = "it is missing there";
     for (const auto& [path, reason] : left_out)
@@ -125,11 +125,11 @@ class Restore {
   }
 
   std::expected<void, std::string> write_files() {
-    if (auto done = install_file(restore_marker(common_), checksum_, 0644); !done) return done;
     for (const PairNode& node : nodes_) {
       if (const auto done = node.change(ApplyStep::restore, delivery_for(node)); !done)
         return std::unexpected(node.name() + ": " + done.error());
     }
+    if (auto done = install_file(restore_marker(common_), checksum_, 0644); !done) return done;
     if (auto done = install_file(node_name_file(common_), nodes_[0].name() + "\n", 0644); !done) return done;
     return install_file(common_.config, backup_.configuration, has_password(backup_.configuration) ? 0600 : 0644);
   }

@@ -118,6 +118,7 @@ Exit change_shares(const Common& common, const ShareOptions& options, bool add) 
   const auto absent = edit_shares(*server, options, add, file);
   if (!absent) return complain(common, absent.error());
   auto request = request_for(common, *pair, file.text());
+  if (request) request->only_removes = !add;
   if (!absent->empty()) {
     const std::string error = fmt::format("{0} has no {1}; see hapair share list {0}", options.pool, joined(*absent));
     if (file.text() != pair->text || !was_interrupted(common, *pair, options))

@@ -133,7 +133,11 @@ NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& o
   check_boot_id(config, problems);
   for (const agent::Exposure& each : agent::exposures_of(config)) warnings.push_back(each.text + "; " + each.remedy);
   const agent::ToolReports reports = agent::ask_tools(agent::usages_in(config.pools));
-  agent::RuleFindings rules = agent::check_rules(config, {ReviewDepth::node, reports.members, options.expected_files});
+  agent::RuleOptions rule_options{ReviewDepth::node, reports.members, options.expected_files};
+  // hapaird may hang, so it is asked only if its answer matters.
+  if (!agent::find_served_storage(config.pools, reports.members).outside.empty())
+    rule_options.active_pools = served_pools(config);
+  agent::RuleFindings rules = agent::check_rules(config, rule_options);
   check.shared_disks = std::move(rules.storage.shared_disks);
   for (CheckFindings more :
        {check_fence_devices(config), CheckFindings{agent::programs_missing(config), check.reservations.warnings},

@@ -13,5 +13,7 @@ CheckFindings check_resources(const agent::AgentConfig& config, bool validates);
 CheckFindings check_readiness(const agent::AgentConfig& config);
 // Finds write caches that can lose data, and disks that a running target could not open.
 CheckFindings check_storage(const agent::AgentConfig& config, const agent::ToolReports& reports);
+// The pools that hapaird serves here, as it has them.
+agent::PoolList served_pools(const agent::AgentConfig& config);
 
 }  // namespace hapair::cli

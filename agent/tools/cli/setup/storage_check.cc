@@ -20,7 +20,8 @@ agent::Usages layers_of(const agent::PoolConfig& pool) {
   return layers;
 }
 
-// The pools that hapaird serves here, as it has them.
+}  // namespace
+
 agent::PoolList served_pools(const agent::AgentConfig& config) {
   const OptionalStatus status = optional_status({.config = config.source.file(), .socket = config.control_socket()});
   if (!status) return {};
@@ -34,8 +35,6 @@ agent::PoolList served_pools(const agent::AgentConfig& config) {
   });
   return std::move(active->pools);
 }
-
-}  // namespace
 
 CheckFindings check_storage(const agent::AgentConfig& config, const agent::ToolReports& reports) {
   const auto about = [&config](agent::ResourceId id, const std::string& text) {

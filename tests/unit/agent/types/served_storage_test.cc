@@ -3,6 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "tests/unit/agent/temp_folder.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -62,6 +66,33 @@ TEST(ServedStorage, OfAFileServerIsOnAMountOfItsPool) {
     EXPECT_FALSE(moves({}, server("/srv/p")));
     EXPECT_TRUE(moves({resource_of("Mine", {}, "site")}, server("/srv/p")));
   }
+}
+
+ResourceConfig bind_mount(const char* source, const char* directory) {
+  return resource_of("Filesystem", {{"device", source}, {"directory", directory}, {"options", "bind"}}, "heartbeat");
+}
+
+TEST(ServedStorage, IsOnABindMountOnlyIfItsSourceIsOnThePool) {
+  const ResourceConfig server = resource_of("exportfs", {{"directory", "/export/a"}}, "heartbeat");
+  EXPECT_TRUE(moves({kMount, bind_mount("/srv/p/x", "/export")}, server));
+  EXPECT_TRUE(moves({kMount, bind_mount("/srv/p/x", "/export"), bind_mount("/var/local", "/other")}, server));
+  EXPECT_FALSE(moves({kMount, bind_mount("/var/local", "/export")}, server));
+  EXPECT_FALSE(moves({kMount, bind_mount("/export", "/export")}, server));
+  EXPECT_FALSE(moves({kMount, bind_mount("/srv/p/x", "/export"), bind_mount("/var/local", "/export/a/b")}, server));
+  EXPECT_FALSE(
+      moves({resource_of("Filesystem", {{"directory", "/export"}, {"fstype", "tmpfs"}}, "heartbeat")}, server));
+}
+
+TEST(ServedStorage, IsFoundThroughALink) {
+  const test::TempFolder folder;
+  const std::string link = folder / "link";
+  std::filesystem::create_symlink("/srv/p", link);
+  EXPECT_TRUE(moves({kMount}, resource_of("smb-server", {{"directory", link}})));
+}
+
+TEST(ServedStorage, IsNoFileOfTheNode) {
+  EXPECT_FALSE(moves({kMount}, resource_of("iSCSILogicalUnit", {{"path", "/etc/passwd"}}, "heartbeat")));
+  EXPECT_TRUE(moves({kMount}, resource_of("iSCSILogicalUnit", {{"path", "/srv/p/lun.img"}}, "heartbeat")));
 }
 
 TEST(ServedStorage, NamesThePlainDisksBesideAVolumeGroup) {
