@@ -363,7 +363,7 @@ class Restore(Jobs):
 
     def test_two_fresh_servers_serve_the_disks(self):
         for node in NUMBERS:
-            self.pair.shell(node, "cat >/run/password", PASSWORD + node)
+            self.pair.shell(node, "umask 077; cat >/run/password", PASSWORD + node)
         words = [word.replace(f'password="{PASSWORD}"', "password_file=/run/password")
                  for word in self.init_words("alpha")]
         self.hapair("alpha", *words, "--apply")

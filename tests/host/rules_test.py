@@ -38,7 +38,8 @@ class WithoutDaemons(Servers):
 
     def set_up(self, *pools):
         for node in NUMBERS:
-            self.pair.shell(node, f"""mkdir -p /etc/hapair; rm -f {FILE}; echo {node} >/etc/hapair/node; cd /usr/local/bin
+            self.pair.shell(node, f"""mkdir -p /etc/hapair; rm -f {FILE}; echo {node} >/etc/hapair/node
+                cd /usr/local/bin
                 for name in drbdadm rpc.nfsd smbd lvm zpool; do command -v $name || cp /bin/true $name; done""")
         self.init(pools).check_returncode()
         self.pair.shell("beta", "umask 077; base64 -d >/etc/hapair/pair.key",

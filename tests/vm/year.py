@@ -54,6 +54,7 @@ class Year:
         self.alpha, self.beta = lab.servers
         self.disks = disks
         self.pair = SitePair(lab)
+        self.jobs = JOBS
 
     def set_up(self):
         mapped = failure_array.add_second_path(self.lab, FILES.name, self.disks[FILES.name])
@@ -122,19 +123,20 @@ class Year:
         client = self.lab.client
         with self.shared(pool, f"lun={device}", *more):
             disk = self.write_to_second_disk(pool)
-            client.script(f"""rm -f /root/go /root/result; mkfifo /root/go
+            client.must(f"""(set -e; rm -f /root/go /root/result; mkfifo /root/go
                 exec 8<>{disk}
+                echo added | {WRITE} >&8
                 (read -r _ </root/go; echo stale | {WRITE} >&8 && echo written || echo refused
                 ) >/root/result 2>/dev/null &
-                exec 8>&-""")
+                )""", LONG_S)
         expect(client.run(f"echo added | {WRITE} of={disk}", LONG_S)[0] != 0, "the client has lost the disk")
         expect("added" in self.beta.must(f"head -c 5 {device}"), "its data is kept")
-        self.beta.must(f"echo fresh | {WRITE} of={successor}")
+        self.beta.must(f"printf 'fresh%8187s' '' | {WRITE} iflag=fullblock of={successor}")
         with self.shared(pool, f"lun={successor}"):
             client.must("echo >/root/go")
-            wait("the write to the old device ends", lambda: client.holds("test -s /root/result"))
+            wait("the write to the old device ends", lambda: client.run("test -s /root/result")[0] == 0)
             expect(client.must("cat /root/result").strip() == "refused", "the old device cannot be written")
-            expect(self.beta.must(f"dd if={successor} bs=4k count=1 iflag=direct status=none | head -c 5") == "fresh",
+            expect(self.beta.must(f"dd if={successor} bs=8k count=1 iflag=direct status=none").split() == ["fresh"],
                    "the successor is unchanged")
             expect(self.write_to_second_disk(pool) != disk, "the successor has its own identity")
 
@@ -172,7 +174,8 @@ class Year:
             self.grow(FAST, self.beta, "zpool list -Hp -o size fast")
         stored = f"grep -q ^$(blockdev --getsize64 {LUNS.path}) /var/lib/drbd/drbd-minor-*.lkbd"
         wait("the secondary has stored the size of its disk", lambda: self.alpha.run(stored)[0] == 0, 150)
-        self.lab.enlarge(LUNS.name, 16 << 20)  # the next boot must find DRBD's metadata
+        if "rolling-reboot" in self.jobs:
+            self.lab.enlarge(LUNS.name, 16 << 20)  # the next boot must find DRBD's metadata
 
     def rolling_reboot(self):
         for server in self.lab.servers:
@@ -230,6 +233,7 @@ class Year:
         expect(not any(power.commands for power in self.lab.power.values()), "no node was fenced")
 
     def run(self, jobs):
+        self.jobs = jobs
         for job in ("set-up", JOBS[0], "more-pools", *JOBS[1:]):
             if job in jobs or job not in JOBS:
                 self.do(job)
