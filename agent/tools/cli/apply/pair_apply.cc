@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <functional>
+#include <future>
 #include <iterator>
 #include <utility>
 #include "agent/tools/cli/apply/apply_order.h"
@@ -88,7 +89,7 @@ class PairApply {
     if (::stat(common_.config.c_str(), &file) != 0) file.st_mode = 0644;
     const bool new_password =
         has_password(request_.text) && (pair_.own.file_fingerprint.empty() || !has_password(pair_.text));
-    std::vector<std::string> problems;
+    std::vector<std::future<std::expected<NodePlan, std::string>>> answers;
     for (const std::size_t node : {kOwnNode, kPartnerNode}) {
       if (node == kPartnerNode && options_.partner_down) break;
       Delivery& delivery = deliveries_.at(node);
@@ -104,11 +105,17 @@ class PairApply {
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
         if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];
       }
-      auto plan = nodes_.at(node).plan(delivery);
+      // The partner checks the file while this node does.
+      answers.push_back(std::async(node == kOwnNode ? std::launch::deferred : std::launch::async, &PairNode::plan,
+                                   &nodes_.at(node), std::cref(delivery)));
+    }
+    std::vector<std::string> problems;
+    for (std::size_t node = 0; node < answers.size(); ++node) {
+      auto plan = answers[node].get();
       if (plan && (request_.only_removes || request_.replaces_server))
         tolerate_active_problems(common_, request_.replaces_server, *plan);
       for (const std::string& problem : plan ? plan->problems : std::vector{plan.error()})
-        problems.push_back(delivery.node + ": " + problem);
+        problems.push_back(nodes_.at(node).name() + ": " + problem);
       if (plan) plans_.at(node) = std::move(*plan);
     }
     key_file_ = key_file;
