@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <ranges>
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/tool_reports.h"
-#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
@@ -44,7 +44,7 @@ bool is_cluster_file_system(const std::string& type) {
 // What one pool provides, and whether a path is part of that. Each check returns a sentence, or nothing.
 class PoolLayers {
  public:
-  PoolLayers(const PoolConfig& pool, Resolver& resolver) : resolver_(resolver), drbd_(drbd_of(pool)) {
+  PoolLayers(const PoolConfig& pool, Resolver& resolver) : resolver_(resolver) {
     for (const ResourceConfig& resource : pool.resources) {
       const ResourceType& type = namesake_of(resource);
       if (const auto source = type.mount_source(resource)) {
@@ -57,12 +57,14 @@ class PoolLayers {
                             type.usages(resource).empty() && type.provided_storage(resource).empty();
       for (const Usage& usage : all_usages_of(resource)) {
         if (usage.kind == Usage::Kind::device && first_disk_.empty()) first_disk_ = usage.name;
-        if (usage.kind == Usage::Kind::replica) replica_ = usage;
+        if (usage.kind != Usage::Kind::replica) continue;
+        replica_ = usage;
+        if (const Usages devices = type.provided_storage(resource); !devices.empty()) replicated_ = devices.front();
       }
     }
   }
 
-  [[nodiscard]] bool is_replicated() const { return drbd_.has_value(); }
+  [[nodiscard]] bool is_replicated() const { return replicated_.has_value(); }
   [[nodiscard]] bool has_unknown_layer() const { return has_unknown_layer_; }
 
   // The mount table then says nothing about this configuration.
@@ -97,7 +99,7 @@ class PoolLayers {
     const bool is_zvol = path.starts_with("/dev/zvol/");
     const bool may_be_file = !path.starts_with("/dev/") && has(Usage::Kind::zfs_pool);
     if (!device && (has_unknown_layer_ || may_be_file || (!served && !is_zvol))) return {};
-    if (drbd_) return not_replicated_text(path);
+    if (replicated_) return not_replicated_text(path);
     if (has_unknown_layer_ || (!is_zvol && (!served || !is_foreign_volume(path)))) return {};
     return fmt::format(
         "{} is a volume that this pool does not activate, so it would not move with the pool; use a "
@@ -127,16 +129,16 @@ class PoolLayers {
   std::string group_problem(const Usage& group, const MemberDisks& members) {
     const std::string name = group.name.substr(0, group.name.find('/'));
     const auto disks = members.find("lvm/" + name);
-    if (!drbd_ || disks == members.end()) return {};
+    if (!replicated_ || disks == members.end()) return {};
     Locations replicated = resolver_.locations_of(replica_);
-    replicated.merge(resolver_.locations_of({Usage::Kind::device, drbd_->device()}));
+    replicated.merge(resolver_.locations_of(*replicated_));
     const auto is_disk = [](const std::string& location) { return location.starts_with("disk/"); };
     const auto is_other = [&](const std::string& disk) { return is_disk(disk) && !overlap({disk}, replicated); };
     if (std::ranges::none_of(replicated, is_disk) || std::ranges::none_of(disks->second, is_other)) return {};
     return fmt::format(
         "the volume group {} has a disk beside {}, which is not replicated; move its data with pvmove, "
         "and remove it with vgreduce",
-        name, drbd_->device());
+        name, replicated_->name);
   }
 
  private:
@@ -199,8 +201,8 @@ class PoolLayers {
   }
 
   Resolver& resolver_;
-  std::optional<DrbdConfig> drbd_;
-  Usage replica_;
+  std::optional<Usage> replicated_;  // the device that replication provides
+  Usage replica_;                    // the disk below it
   Usages provided_;
   std::map<std::string, std::string> mount_sources_;  // by mount point; see ResourceType::mount_source
   std::string first_disk_;

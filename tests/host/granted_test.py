@@ -100,7 +100,9 @@ class Smb(unittest.TestCase):
 
     def granted(self, pair, share, user):
         said = pair.smbclient(f"//10.88.2.10/{share}", f"ls; mkdir {user}; rmdir {user}", f"{user}%secret")
-        return "none" if "blocks available" not in said else "read" if "NT_STATUS" in said else "read and write"
+        if "blocks available" in said:
+            return "read" if "NT_STATUS" in said else "read and write"
+        return "none"
 
     def test_smbd_grants_what_is_printed(self):
         pair = SmbPair(apply_test.BUILD_FOLDER, self.addCleanup)
