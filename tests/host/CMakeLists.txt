@@ -6,6 +6,8 @@ hapair_test(demo_parts_test
           ${PROJECT_SOURCE_DIR}/deploy/demo/client/ledger.cc
           ${PROJECT_SOURCE_DIR}/deploy/demo/watcher/overlap.cc
   LINKS hapair_ccm_base)
+# Host tests run before the unit tests are built, so every program that they need is built here.
+hapair_program(print_exports SOURCES print_exports.cc LINKS hapair_agent_files)
 
 # The three cases of `tests/host/run split` that need no node to be ended, with short leases.
 hapair_host_test(host.split split.py --short)
@@ -51,7 +53,8 @@ hapair_host_test(host.rules.running rules_test.py RunningPair Edits)
 hapair_host_test(host.rules.long rules_test.py ManySequences)
 hapair_host_test(host.granted.nfs granted_test.py Nfs)
 hapair_host_test(host.granted.smb granted_test.py Smb)
-set_tests_properties(host.apply host.jobs host.rules.long host.granted.smb PROPERTIES LABELS long-host TIMEOUT 3600)
+set_tests_properties(host.apply host.jobs host.rules.running host.rules.long host.granted.smb
+  PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
 hapair_host_test(host.filesystem filesystem_test.py)
 hapair_host_test(host.access access_test.py)
@@ -83,6 +86,6 @@ set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup h
   PROPERTIES LABELS long-host)
 set_tests_properties(host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
-set_tests_properties(host.split host.truth.short host.access PROPERTIES COST 120)
+set_tests_properties(host.split host.truth.short host.access host.rules.commands PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak
   host.operations.TheManual host.health.local host.apply.short host.smb PROPERTIES COST 50)

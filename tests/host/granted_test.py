@@ -68,7 +68,7 @@ class Nfs(unittest.TestCase):
             clients, exports = draw(), [f"{self.pool}/{name} {draw()}" for name in ("a", "b")]
             printed = self.printed(clients, exports)
             questions = [(address, path) for address in self.ADDRESSES for path in printed]
-            written = self.run_with_names(f"{apply_test.BUILD_FOLDER}/tests/unit/agent/types/print_exports", self.pool,
+            written = self.run_with_names(f"{apply_test.BUILD_FOLDER}/tests/host/print_exports", self.pool,
                                           clients, "\n".join(exports))
             granted = json.loads(subprocess.run(
                 ["unshare", "--mount", "--net", sys.executable, Path(__file__).with_name("mountd_probe.py")],

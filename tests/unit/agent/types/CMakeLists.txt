@@ -3,4 +3,3 @@ hapair_test(test_agent_types
           access_lists_test.cc address/service_links_test.cc block/target_settings_test.cc drbd/drbd_test.cc files/saved_answers_test.cc
           files/server_test.cc nfs/exports_test.cc nvme/nvmet_check_test.cc smb/shares_test.cc
   LINKS hapair_agent_address hapair_agent_block hapair_agent_drbd hapair_agent_file_actions)
-hapair_program(print_exports SOURCES nfs/print_exports.cc LINKS hapair_agent_files)
