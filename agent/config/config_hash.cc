@@ -71,6 +71,16 @@ void hash_pool(const PoolConfig& pool, FieldHash& hash) {
   }
 }
 
+std::set<std::string> usage_names(const PoolConfig& pool) {
+  std::set<std::string> names;
+  for (const ResourceConfig& resource : pool.resources) {
+    const std::vector<Usage> usages = usages_of(resource);
+    for (const Usage& usage : usages) names.insert(usage.text());
+    if (usages.empty()) names.insert(std::to_string(definition_hash(resource)));
+  }
+  return names;
+}
+
 }  // namespace
 
 std::uint64_t shared_config_hash(const AgentConfig& config) {
@@ -94,13 +104,15 @@ std::uint16_t pool_digest(const PoolConfig& pool) {
 }
 
 std::uint16_t usage_digest(const PoolConfig& pool) {
-  std::set<std::string> names;
-  for (const ResourceConfig& resource : pool.resources) {
-    const std::vector<Usage> usages = usages_of(resource);
-    for (const Usage& usage : usages) names.insert(usage.text());
-    if (usages.empty()) names.insert(std::to_string(definition_hash(resource)));
-  }
-  return static_cast<std::uint16_t>(names_digest(names, kUsageDigestBits));
+  return static_cast<std::uint16_t>(names_digest(usage_names(pool), kUsageDigestBits));
+}
+
+FullDigests full_digests(const PoolConfig& pool) {
+  FieldHash settings;
+  hash_pool(pool, settings);
+  FieldHash usage;
+  for (const std::string& name : usage_names(pool)) usage.add(name);
+  return {settings.value(), usage.value()};
 }
 
 std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/config/agent_config.h"
+#include "agent/core/model/model.h"
 
 namespace hapair::agent {
 
@@ -19,6 +20,8 @@ std::uint16_t pool_digest(const PoolConfig& pool);
 // A hash that changes when the pool gains or loses a disk or an address. For an unknown agent, it covers all
 // parameters, because any of them may name one.
 std::uint16_t usage_digest(const PoolConfig& pool);
+// The same two hashes, not shortened.
+FullDigests full_digests(const PoolConfig& pool);
 // Hashes a set of names into `bits` bits. Never 0.
 std::uint32_t names_digest(const std::set<std::string>& names, unsigned bits);
 // A hash of a resource's type and parameters.

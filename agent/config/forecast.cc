@@ -14,8 +14,6 @@
 #include "agent/config/reservation_config.h"
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/fencing/fence_rule.h"
-#include "agent/core/node/lifecycle.h"
-#include "agent/core/partner/copy_leases.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
 #include "ccm/wire/watchdog_layout.h"
@@ -217,18 +215,19 @@ void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                    "watchdog resets it if they have not stopped {} later; {}",
                    forecast_time(config.lease.duration), forecast_time(config.lease.stop), served_then(config)),
        true});
-  const bool fences = !device_names(config).empty();
+  const bool fences = reads_power(config);
   const std::string stops = fmt::format(
       "{} stops its own pools too, {} after its last read of the disks, because it cannot rule out that {} is taking "
       "them over; they restart when the disks are back. If {} is powered off, run here: hapair confirm-down {}",
       node, forecast_time(config.lease.duration), partner, partner, partner);
-  all.push_back(
-      {FailureKind::partner_and_mailbox_lost, fmt::format("{} is down, and the mailbox disks fail too", partner),
-       !fences ? stops
-       : config.takeover.automatic
-           ? fmt::format("if {} has been fenced by then, {} serves all pools; otherwise {}", partner, node, stops)
-           : fmt::format("{}; or run hapair takeover, which fences it", stops),
-       fences && config.takeover.automatic});
+  all.push_back({FailureKind::partner_and_mailbox_lost,
+                 fmt::format("{} is down, and the mailbox disks fail too", partner),
+                 !fences ? stops
+                 : config.takeover.automatic
+                     ? fmt::format("while a fence device reads {} as off, {} serves all pools; otherwise {}", partner,
+                                   node, stops)
+                     : stops,
+                 fences && config.takeover.automatic});
 }
 
 Forecast stalled(const AgentConfig& config) {
@@ -278,18 +277,21 @@ std::optional<Forecast> poisoned(const AgentConfig& config) {
   if (device == config.fencing.devices.end()) return std::nullopt;
   const ccm::PoisonConfig& poison = config.pair.poison;
   const std::string partner = config.pair.partner.text();
+  const bool next_level = std::ranges::any_of(config.fencing.devices, [&device](const FenceDeviceConfig& each) {
+    return each.level > device->level && !preempts_disks(each);
+  });
   const std::string_view reset =
       poison.reset == ccm::PoisonReset::watchdog ? "its watchdog resets it, and this node takes over when it boots"
-      : poison.reset == ccm::PoisonReset::sysrq
-          ? "it resets itself by sysrq, and this node takes over when it boots"
-          : "it reports the failure and fencing is not confirmed, because ccm.poison.reset is \"none\"";
+      : poison.reset == ccm::PoisonReset::sysrq  ? "it resets itself by sysrq, and this node takes over when it boots"
+      : next_level                               ? "it reports the failure, and the next fence level follows"
+                   : "it reports the failure and fencing is not confirmed, because ccm.poison.reset is \"none\"";
   return Forecast{FailureKind::poisoned,
                   fmt::format("{} is still running after being fenced by {}", partner, device->name),
                   fmt::format("it receives the order over a rail, stops all pools, confirms and keeps running; if its "
                               "hapaird has not done so within {} (ccm.poison.bound_ms), {}. {} needs a connected rail, "
                               "so it does not help if the rails fail or {} has no power",
                               forecast_time(poison.bound), reset, device->name, partner),
-                  poison.reset != ccm::PoisonReset::none};
+                  poison.reset != ccm::PoisonReset::none || next_level};
 }
 
 std::string who_fences(const PacemakerConfig& pacemaker) {
@@ -336,14 +338,29 @@ bool leaves_off(const FenceDeviceConfig& device) { return switches_power(device)
 void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string partner = config.pair.partner.text();
   const bool witness = config.arbiter == ArbiterKind::mailbox && lease_wait(config);
-  const bool lives_on_disks = has_mailbox_disk(config) || rule_in_split(config) == FenceRule::partner_lives;
+  const bool shows_life = has_mailbox_disk(config) || std::ranges::any_of(config.pools, is_reserved) ||
+                          config.arbiter == ArbiterKind::corosync;
+  const bool by_outlet = config.takeover.automatic && std::ranges::any_of(config.fencing.devices, names_outlet);
+  const bool only_drbd =
+      std::ranges::all_of(config.pools, [](const PoolConfig& pool) { return drbd_of(pool).has_value(); });
   for (Forecast& row : all) {
-    if (row.kind == FailureKind::all_links_lost && lives_on_disks && !witness) row.by_itself = false;
+    if (row.kind == FailureKind::mains_lost && row.by_itself && !witness && !by_outlet) {
+      row.outcome += ". Writes to a pool on DRBD wait for hapair confirm-down " + partner;
+      row.by_itself = !only_drbd;
+    }
+    if (row.kind == FailureKind::all_links_lost && shows_life && !witness) row.by_itself = false;
     if (!witness && (row.kind == FailureKind::rails_lost || row.kind == FailureKind::all_links_lost))
       row.outcome += ". If replication fails too while the partner shows life, writes to pools on DRBD wait";
     if (row.kind == FailureKind::all_links_lost && wants_fence(rule_in_split(config)))
       row.outcome += ". A node with an outdated copy does not fence";
-    if (row.kind == FailureKind::both_lose_power || row.kind == FailureKind::returns_alone)
+    if (row.kind == FailureKind::returns_alone && !witness) row.by_itself = false;
+    if (row.kind == FailureKind::fence_device_lost && !witness && std::exchange(row.by_itself, false))
+      row.outcome += ". Writes to a pool on DRBD wait for a device, or for hapair confirm-down " + partner;
+    if (row.kind == FailureKind::partner_and_mailbox_lost) {
+      row.outcome += ". A pool on DRBD waits for the witness";
+      row.by_itself = false;
+    }
+    if (!witness && (row.kind == FailureKind::both_lose_power || row.kind == FailureKind::returns_alone))
       row.outcome += ". A pool on DRBD also waits for the other copy, unless this one is known to be newer";
   }
   const bool other_way = config.pair.rails.size() > 1 || witness;
@@ -351,13 +368,12 @@ void add_replication(const AgentConfig& config, std::vector<Forecast>& all) {
                  other_way ? "the standby marks its copy as outdated, writes go on, and neither node is fenced"
                            : "if that is also the only rail, writes wait until it is repaired or a node is off",
                  other_way});
-  const bool by_outlet = config.takeover.automatic && std::ranges::any_of(config.fencing.devices, names_outlet);
-  all.push_back(
-      {FailureKind::standby_copy_lost, partner + " loses mains power, and its BMC with it, while a pool is on DRBD",
-       witness ? fmt::format("writes go on {} after the witness has chosen this node's copy", forecast_time(kCopyLease))
-       : by_outlet ? "writes wait until its outlet is switched off"
-                   : "writes wait until you run here: hapair confirm-down " + partner,
-       witness || by_outlet});
+  all.push_back({FailureKind::standby_copy_lost,
+                 partner + " loses mains power, and its BMC with it, while a pool is on DRBD",
+                 witness     ? "writes go on as soon as DRBD has noticed, and the witness has chosen this node's copy"
+                 : by_outlet ? "writes wait until its outlet is switched off"
+                             : "writes wait until you run here: hapair confirm-down " + partner,
+                 witness || by_outlet});
 }
 
 }  // namespace
@@ -373,7 +389,7 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
       taken(config, FailureKind::partner_down, partner + " is down or hung",
             fmt::format("detected {} after its last heartbeat; after {} of silence",
                         forecast_time(silent_after(config) + takeover.hold), forecast_time(silence_timeout(config)))));
-  if (takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0) {
+  if (takeover.automatic && reads_power(config)) {
     all.push_back({FailureKind::partner_powered_off, partner + " is powered off",
                    "takeover starts at once if every device of one level is verified and reports power off", true});
   }
@@ -427,27 +443,9 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
                    "hapair status reports it; the disk carries only heartbeats and notices, so service is not affected",
                    true});
   }
-  const bool proves_power_off =
-      config.takeover.automatic && std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0;
-  const std::string wait = proves_power_off
-                               ? fmt::format("waits {} for the other, then takes over if that reads off; otherwise",
-                                             forecast_time(Lifecycle::kPartnerWait))
-                               : "serves nothing until the other answers; if the other stays down";
-  all.push_back({FailureKind::both_lose_power, fmt::format("{} and {} lose power together", node, partner),
-                 fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
-                             device_names(config).empty() ? "" : "hapair takeover here, which fences it, or ", partner),
-                 true});
-  const auto reads_outlet = [](const FenceDeviceConfig& each) {
-    return proof_of(each) == StatusMeaning::power && names_outlet(each);
-  };
-  if (!proves_power_off || std::ranges::none_of(config.fencing.devices, reads_outlet)) {
-    all.push_back(
-        {FailureKind::returns_alone,
-         fmt::format("{} boots while {} stays down{}", node, partner, proves_power_off ? ", and its BMC too" : ""),
-         "nothing is served, because this node cannot tell that from a split", false});
-  }
+  all.push_back(both_lose_power(config));
+  all.push_back(returns_alone(config));
   if (has_drbd_pool(config.pools)) add_replication(config, all);
-  if (auto handover = handover_lost(config)) all.push_back(std::move(*handover));
   return all;
 }
 

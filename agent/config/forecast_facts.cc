@@ -46,6 +46,10 @@ std::string device_names(const AgentConfig& config, PartnersCcm ccm) {
   return names;
 }
 
+bool reads_power(const AgentConfig& config) {
+  return std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0;
+}
+
 bool has_mailbox_disk(const AgentConfig& config) {
   return std::ranges::any_of(config.pair.networks, [](const auto& network) { return !network.device.empty(); });
 }

@@ -23,6 +23,8 @@ std::string device_names(const AgentConfig& config, PartnersCcm ccm = PartnersCc
 bool names_outlet(const FenceDeviceConfig& device);
 // Describes when the wait for a lease's expiry begins.
 std::string wait_text(const AgentConfig& config, Duration wait);
+// A device can report that the partner's power is off.
+bool reads_power(const AgentConfig& config);
 bool has_mailbox_disk(const AgentConfig& config);
 // One reserved pool is enough for its owner. This assumes that the pools are at home.
 bool shows_life_on_disks(const AgentConfig& config);

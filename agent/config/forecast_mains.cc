@@ -9,7 +9,9 @@
 #include "agent/config/forecast_facts.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
+#include "agent/core/partner/last_contact.h"
 #include "agent/types/drbd/drbd_config.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -25,6 +27,18 @@ void add_unreserved_pools(const AgentConfig& config, Forecast& row) {
 
 bool outlasts_mains(const FenceDeviceConfig& device) {
   return !is_poison(device) && (proof_of(device) != StatusMeaning::power || names_outlet(device));
+}
+
+// How a node that has not met its partner can take every pool. Empty if it cannot.
+std::string proof_when_alone(const AgentConfig& config, bool power_is_read) {
+  std::string ways;
+  if (!config.takeover.automatic) return ways;
+  if (power_is_read) append_item(ways, "if the other reads off", ", or ");
+  if (config.arbiter != ArbiterKind::corosync && shows_life_on_disks(config) &&
+      std::ranges::all_of(config.pools, is_reserved) && std::ranges::any_of(config.fencing.devices, preempts_disks))
+    append_item(ways, "if the reserved disks show no life", ", or ");
+  if (lease_wait(config)) append_item(ways, "once the other's lease has expired", ", or ");
+  return ways;
 }
 
 }  // namespace
@@ -47,20 +61,28 @@ Forecast mains_lost(const AgentConfig& config) {
   return row;
 }
 
-std::optional<Forecast> handover_lost(const AgentConfig& config) {
-  const auto covers_every_pool = [&](const FenceDeviceConfig& each) {
-    return outlasts_mains(each) && (!preempts_disks(each) || std::ranges::all_of(config.pools, is_reserved));
-  };
-  const auto& devices = config.fencing.devices;
-  if (!config.takeover.automatic || !lease_wait(config) || std::ranges::any_of(devices, covers_every_pool)) return {};
+Forecast both_lose_power(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
-  return Forecast{FailureKind::handover_lost,
-                  fmt::format("{} {} just as a pool is handed to it", partner,
-                              std::ranges::all_of(devices, is_poison) ? "goes down" : "loses mains power"),
-                  fmt::format("that pool has no lease yet, so it waits until {0} boots. If {0} is powered off, run "
-                              "here: hapair confirm-down {0}",
-                              partner),
-                  false};
+  const std::string proof = proof_when_alone(config, reads_power(config));
+  const std::string wait = proof.empty() ? "serves nothing until the other answers; if the other stays down"
+                                         : fmt::format("waits {} for the other, then takes over {}; otherwise",
+                                                       forecast_time(LastContact::kPartnerWait), proof);
+  return {FailureKind::both_lose_power, fmt::format("{} and {} lose power together", config.pair.node.view(), partner),
+          fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
+                      device_names(config).empty() ? "" : "hapair takeover here, which fences it, or ", partner),
+          true};
+}
+
+// An outlet reads "on" although the server behind it is dead.
+Forecast returns_alone(const AgentConfig& config) {
+  const std::string proof = proof_when_alone(config, false);
+  return {FailureKind::returns_alone,
+          fmt::format("{} boots while {} stays down{}", config.pair.node.view(), config.pair.partner.view(),
+                      reads_power(config) ? ", and its BMC too" : ""),
+          proof.empty()
+              ? "nothing is served, because this node cannot tell that from a split"
+              : fmt::format("it waits {}, then takes over {}", forecast_time(LastContact::kPartnerWait), proof),
+          !proof.empty()};
 }
 
 }  // namespace hapair::agent

@@ -1,7 +1,5 @@
-// The forecast for a partner that loses mains power, so that its BMC gives no proof.
+// The forecasts for a loss of mains power, after which a BMC gives no proof.
 #pragma once
-
-#include <optional>
 
 #include "agent/config/agent_config.h"
 #include "agent/config/forecast.h"
@@ -9,8 +7,7 @@
 namespace hapair::agent {
 
 Forecast mains_lost(const AgentConfig& config);
-// No lease covers a pool from its release until the nodes have agreed on the next one.
-// Empty unless the pair relies on leases.
-std::optional<Forecast> handover_lost(const AgentConfig& config);
+Forecast both_lose_power(const AgentConfig& config);
+Forecast returns_alone(const AgentConfig& config);
 
 }  // namespace hapair::agent

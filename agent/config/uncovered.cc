@@ -33,6 +33,7 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return "set ccm.poison.reset";
     case FailureKind::partner_and_mailbox_lost:
       if (manual) return kAutomatic;
+      if (has_drbd_pool(config.pools)) return deciding_disks(config.pair).size() > 1 ? "" : "use three mailbox disks";
       return deciding_disks(config.pair).size() > 1 ? "add a power switch"
                                                     : "add a power switch, or use three mailbox disks";
     case FailureKind::all_links_lost:
@@ -40,9 +41,9 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       if (manual || !has_drbd_pool(config.pools)) return {};
       return R"(use a mailbox disk with watchdogs and "arbiter": "mailbox", so that writes to DRBD go on)";
     case FailureKind::returns_alone:
-      if (only_drbd) return {};
-      return "add switched outlets; otherwise verify then that the partner is off, and run hapair takeover or hapair "
-             "confirm-down";
+      if (manual) return {};
+      return has_drbd_pool(config.pools) ? "add a mailbox disk with watchdogs, as a witness"
+                                         : "add reserved disks as a fence level, or a mailbox disk with watchdogs";
     case FailureKind::stays_off:
       return R"(set "action": "cycle" for the fence device)";
     case FailureKind::replication_lost:
@@ -50,7 +51,6 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::standby_copy_lost:
       return manual ? "" : "add a mailbox disk with watchdogs, or switched outlets as a second fence level";
     case FailureKind::handover_lost:
-      return "add switched outlets; otherwise verify then that it is off, and run hapair confirm-down";
     case FailureKind::partner_powered_off:
     case FailureKind::partner_shuts_down:
     case FailureKind::fence_device_lost:

@@ -7,9 +7,11 @@ hapair_library(hapair_agent_core OPTIMISED
           devices/power_restore.cc engine.cc fencing/fence_coordinator.cc fencing/fence_history.cc
           fencing/fence_limit.cc fencing/fence_rule.cc fencing/power_poll.cc fencing/reset_limit.cc
           fencing/tie_break.cc flow/claim_driver.cc
-          flow/fence_driver.cc flow/partner_follower.cc flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc
+          flow/fence_driver.cc flow/lease_driver.cc flow/proof_keeper.cc
+          flow/partner_follower.cc flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc
           flow/pool_overlap.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc flow/standby_probe.cc
           flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc lease/lease_manager.cc
+          lease/lease_agreement.cc lease/node_lease.cc lease/node_slot.cc
           lease/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc lease/witness_ballots.cc
           messages/cluster_messages.cc
           messages/command_messages.cc messages/copy_messages.cc messages/directive_messages.cc messages/fence_messages.cc
@@ -18,12 +20,12 @@ hapair_library(hapair_agent_core OPTIMISED
           messages/proof_text.cc messages/recovery_messages.cc model/model.cc model/partner_view.cc model/pool_change.cc
           model/transitions.cc node/directive_set.cc node/inhibition_set.cc ownership/ownership_store.cc
           ownership/permit.cc ownership/record_merge.cc partner/copies.cc partner/copy_leases.cc
-          partner/disk_contact.cc partner/partner_blocks.cc
+          partner/disk_contact.cc partner/last_contact.cc partner/stored_proof.cc partner/partner_blocks.cc
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
           partner/running_evidence.cc partner/shutdown_watch.cc partner/silence.cc placement/client_network.cc
           placement/cluster_notifier.cc placement/pacemaker_placement.cc placement/pair_placement.cc
           placement/move_readiness.cc placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc pool/pool_sequence.cc
-          replication/copy_outdater.cc replication/down_proofs.cc replication/write_holds.cc
+          replication/copy_outdater.cc replication/write_holds.cc
           status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc
           view/engine_state.cc view/fence_rules.cc view/life_evidence.cc

@@ -28,8 +28,12 @@ EngineOutput Engine::step(Instant now, const Event& event) {
   route(now, event);
   // Before the record is loaded, a status would deny this node's epochs, leases and holds.
   if (!state_.lifecycle.started()) return state_.out.take();
-  if (state_.lifecycle.active()) settle(now);
-  remember_turns();
+  if (state_.lifecycle.active()) {
+    observe(now);
+    prove(now);
+    act(now);
+  }
+  proofs_.save();
   PublishedView view = published_view(state_, now);
   view.reloading = changer_.unpublished();
   view.shows_life = state_.signs.offered();
@@ -43,11 +47,8 @@ void Engine::route(Instant now, const Event& event) {
           [&](const Started& e) { start_engine(state_, driver_, now, e); },
           [&](const Durable& e) { record_.on_written(now, e.generation); },
           [&](const NotDurable& e) { record_.on_failed(now, e); },
-          [&](const PartnerAssessed& e) { on_verdict(now, e.assessment); },
-          [&](const PartnerSeen& e) {
-            state_.partner.on_sighting(e.sighting);
-            state_.down_proofs.on_sighting(e.sighting);
-          },
+          [&](const PartnerAssessed& e) { on_verdict(now, e); },
+          [&](const PartnerSeen& e) { state_.partner.on_sighting(e.sighting); },
           [&](const PartnerBlock& e) { on_block(now, e); },
           [&](const PartnerHeard& e) { state_.partner.on_heard(e.heard, e.channel); },
           [&](const LocalStrained& e) {
@@ -61,7 +62,9 @@ void Engine::route(Instant now, const Event& event) {
           [&](const FenceTurnMeasured& e) { state_.config.policy.measured_acting = e.acting; },
           [&](const SignGiven& e) {
             state_.signs.on_given(now, e);
-            if (e.result == SignGiven::Result::preempted) driver_.check_reservations(now);
+            if (e.result != SignGiven::Result::preempted) return;
+            proofs_.on_preempted(now);
+            driver_.check_reservations(now);
           },
           [&](const SignsRead& e) { state_.signs.on_read(now, e); },
           [&](const MailboxSeen& e) { state_.signs.on_mailbox(now, e); },
@@ -72,7 +75,10 @@ void Engine::route(Instant now, const Event& event) {
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },
           [&](const LeasePreconditions& e) { on_lease_preconditions(now, e); },
           [&](const OwnershipSeen& e) { state_.leases.on_checks(now, state_.source().on_disks_read(now, e)); },
-          [&](const QuorumSeen& e) { state_.leases.on_checks(now, state_.source().on_quorum_seen(now, e)); },
+          [&](const QuorumSeen& e) {
+            state_.leases.on_checks(now, state_.source().on_quorum_seen(now, e));
+            if (e.look.quorate) state_.node_lease.on_check(now, e.look.began);
+          },
           [&](const BallotDone& e) { state_.source().on_ballot_done(now, e); },
           [&](const Poisoned& e) { poisoning_.on_order(now, e.order); },
           [&](const PoisonOver& e) { poisoning_.on_withdrawn(now, e.order); },
@@ -80,7 +86,10 @@ void Engine::route(Instant now, const Event& event) {
           [&](const StateDiskSuspect&) {
             if (state_.lifecycle.active()) state_.store.rewrite();
           },
-          [&](const OwnPhase& e) { state_.publisher.on_own_phase(e.phase); },
+          [&](const OwnPhase& e) {
+            state_.publisher.on_own_phase(e.phase);
+            if (e.phase == ccm::BootPhase::shutting_down) proofs_.on_shutdown_announced(now);
+          },
           [&](const ClientNetworkSeen& e) { state_.network.on_seen(now, e); },
           [&](const ResourceSuspect& e) { driver_.hurry_monitor(now, e); },
           [&](const OperatorCommand& e) {
@@ -92,17 +101,22 @@ void Engine::route(Instant now, const Event& event) {
             state_.fence.set_devices_broken((e.faults.node & kBroken) == kBroken);
             state_.publisher.set_faults(e.faults);
           },
-          [&](const ShutdownAsked& e) { shutdown_.begin(now, e); },
+          [&](const ShutdownAsked& e) {
+            state_.copies.expect_removal();
+            shutdown_.begin(now, e);
+          },
           [&](const Tick&) { on_tick(now); },
       },
       event);
 }
 
-void Engine::on_verdict(Instant now, const heartbeat::Assessment& assessment) {
+void Engine::on_verdict(Instant now, const PartnerAssessed& event) {
+  const heartbeat::Assessment& assessment = event.assessment;
   const std::optional<heartbeat::Assessment> before = state_.partner.assess(now, assessment);
   if (!before) return;
   state_.history.check_proof(now);
-  state_.partner.open_decision(now, before->verdict);
+  state_.partner.open_decision(now, before->verdict, event.acknowledged_at);
+  state_.partner.update(now);
   for (PoolIndex i = 0; before->verdict != assessment.verdict && i < state_.pools.size(); ++i)
     driver_.allow_takeover(i);
   state_.out.log(now, state_.partner.decision(), msg::Implication{verdict_implication(state_)});
@@ -112,7 +126,7 @@ void Engine::on_verdict(Instant now, const heartbeat::Assessment& assessment) {
 }
 
 void Engine::on_block(Instant now, const PartnerBlock& block) {
-  const PartnerStatus::News news = state_.partner.on_block(block);
+  const PartnerStatus::News news = state_.partner.on_block(now, block);
   if (news == PartnerStatus::News::ignored) return;
   const bool restarted = news == PartnerStatus::News::restarted;
   if (restarted) state_.source().on_partner_restart();
@@ -121,7 +135,9 @@ void Engine::on_block(Instant now, const PartnerBlock& block) {
 }
 
 void Engine::on_copy(Instant now, const CopySeen& seen) {
-  if (seen.connections != state_.copies.own(seen.pool).connections) fencing_.on_connection(now, seen.pool);
+  // A connection shows that the partner runs, and may have a current copy. The first report counts earlier ones too.
+  const std::optional<std::uint64_t> before = std::exchange(connections_[seen.pool], seen.connections);
+  if (before ? *before != seen.connections : seen.linked) state_.partner.proof().on_return(now);
   state_.copy_leases.on_seen(seen);
   state_.copies.on_seen(now, seen);
   driver_.update_monitoring(seen.pool);
@@ -141,29 +157,41 @@ void Engine::on_tick(Instant now) {
   driver_.tick(now);
 }
 
-// Applies the consequences of the current state after any event.
-void Engine::settle(Instant now) {
+// Brings what is known about the partner, the copies and the operator's orders up to date.
+void Engine::observe(Instant now) {
   if (state_.inhibitions.end_expired(now)) driver_.apply_maintenance(now);
   if (state_.partner.view() && state_.placement().decides_takeovers() &&
       state_.directives.follow_partner(now, *state_.partner.view()))
     driver_.apply_maintenance(now);
   state_.contact.update(now);
-  follow_copies();
-  state_.partner.watch_shutdown(now);
+  state_.partner.update(now);
   state_.network.compare(now);
+}
+
+// Decides what this node may rely on. No pool changes its state here.
+void Engine::prove(Instant now) {
+  state_.node_lease.follow_revocation(now);
+  proofs_.update(now);
+  state_.agreement.update(now);
+  follow_copies();
   driver_.watch_partner_mounts();
   fencing_.resume(now);
+}
+
+// Moves the pools on, and then asks for the proofs that are still missing.
+void Engine::act(Instant now) {
   poisoning_.obey(now);
   storage_.run(now);
   reconciler_.reconcile(now);
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
   state_.write_holds.run(now);
-  state_.signs.run(now, state_.write_holds.any_awaits_proof(), state_.turn_memory.kept().has_value());
+  const std::optional<Contact>& contact = state_.partner.contact().get();
+  const bool resumed = contact && contact->ended_at && *contact->ended_at < state_.lifecycle.started_at();
+  state_.signs.run(now, state_.write_holds.any_awaits_proof(), resumed);
   fencing_.settle(now);
-  state_.write_holds.run(now);  // an operator's confirmation has become a proof
   state_.outdater.run(now);
-  reconciler_.poll_leases(now);
+  guard(now);
   state_.resets.update(now);
   if (!state_.lifecycle.shutting_down()) standby_.run(now);
   storage_.run(now);
@@ -174,14 +202,18 @@ void Engine::settle(Instant now) {
   state_.publisher.set_phase(boot_phase(state_));
 }
 
-void Engine::remember_turns() {
-  if (state_.partner.verdict() == heartbeat::Verdict::unknown) return state_.turn_memory.interrupt();
-  const std::optional<SplitTerms> terms = state_.rules.split_terms();
-  if (state_.turn_memory.follow(terms)) state_.out.send(SaveSplit{terms});
+// Asks the arbiter, and limits the watchdog to the end of the leases.
+void Engine::guard(Instant now) {
+  std::optional<Instant> deadline = reconciler_.poll_leases(now);
+  state_.node_lease.update_cover(now);
+  if (const auto end = state_.node_lease.watchdog_deadline(); end && state_.agreement.needs_guard(now))
+    deadline = std::min(deadline.value_or(*end), *end);
+  state_.basis.feed_until(deadline);
 }
 
 void Engine::follow_copies() {
   state_.copy_leases.update(state_.publisher.next_serial());
+  state_.copies.follow_witness(state_.basis.digest());
   state_.copies.follow_partner();
   state_.witness.update();
   for (PoolIndex i = 0; i < state_.pools.size(); ++i) {
@@ -198,7 +230,8 @@ void Engine::log_isolation(Instant now) {
     isolation_logged_ = false;
     return;
   }
-  if (isolation_logged_ || !state_.placement().decides_takeovers() || agent::node_state(state_) != NodeState::isolated)
+  if (isolation_logged_ || !state_.placement().decides_takeovers() || state_.lifecycle.shutting_down() ||
+      agent::node_state(state_) != NodeState::isolated)
     return;
   isolation_logged_ = true;
   std::vector<PoolIndex> unsettled;
@@ -219,6 +252,8 @@ std::optional<Instant> Engine::next_wakeup() const {
   state_.outdater.add_wakeups(wakeup);
   state_.copy_leases.add_wakeups(wakeup);
   state_.witness.add_wakeups(wakeup);
+  state_.node_lease.add_wakeups(wakeup);
+  state_.agreement.add_wakeups(wakeup);
   state_.placement().add_wakeups(wakeup);
   state_.partner.shutdown().add_wakeups(wakeup);
   state_.resets.add_wakeups(wakeup);
@@ -230,7 +265,7 @@ std::optional<Instant> Engine::next_wakeup() const {
 }
 
 bool Engine::wants_sighting() const {
-  return state_.partner.proven_down() || state_.down_proofs.wants_sighting() ||
+  return state_.partner.proven_down() || state_.partner.verdict() == heartbeat::Verdict::rebooted ||
          std::ranges::any_of(state_.pools, &PoolMachine::claims);
 }
 

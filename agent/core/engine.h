@@ -3,7 +3,7 @@
 //
 // The contract with the daemon:
 //  - No command depends on a write before its Durable event, so writes and commands may run in any order.
-//  - If `publish` is set, block() goes on the status page. It shows only epochs that are on disk.
+//  - If `publish` is set, block() and extension() go on the status page. It shows only epochs that are on disk.
 //  - Commands of one kind run in order. Each RunResource, StartFence and QueryPower is answered once.
 //  - Records are logged in order.
 //  - step(now, Tick{}) is due at next_wakeup(), unless another event comes first.
@@ -19,6 +19,7 @@
 #include "agent/core/flow/poison_handler.h"
 #include "agent/core/flow/pool_changer.h"
 #include "agent/core/flow/pool_driver.h"
+#include "agent/core/flow/proof_keeper.h"
 #include "agent/core/flow/reconciler.h"
 #include "agent/core/flow/record_driver.h"
 #include "agent/core/flow/shutdown.h"
@@ -63,6 +64,7 @@ class Engine {
     return state_.source().own_decision(pool);
   }
   [[nodiscard]] ccm::AgentBlockLayout block() const { return state_.publisher.block(); }
+  [[nodiscard]] ccm::AgentExtensionLayout extension() const { return state_.publisher.extension(); }
 
   [[nodiscard]] const EngineConfig& config() const { return state_.config; }
   [[nodiscard]] NodeState node_state() const { return agent::node_state(state_); }
@@ -77,7 +79,7 @@ class Engine {
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return state_.partner.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return state_.partner.view(); }
   [[nodiscard]] bool hears_partner() const { return state_.partner.responds(); }
-  [[nodiscard]] bool partner_known_down() const { return state_.partner.known_down(); }
+  [[nodiscard]] bool partner_known_down() const { return state_.partner.proven_down(); }
   [[nodiscard]] std::string_view partner_life_evidence() const { return life_evidence(state_); }
   [[nodiscard]] bool partner_wants_fence() const { return state_.partner.wants_fence(); }
   [[nodiscard]] bool record_unwritable() const { return state_.store.failing(); }
@@ -88,6 +90,7 @@ class Engine {
   [[nodiscard]] Duration longest_silence() const { return state_.partner.silence().longest(); }
   [[nodiscard]] const std::optional<FenceReport>& last_fence() const { return state_.history.last(); }
   [[nodiscard]] std::optional<std::uint32_t> fences_left(Instant now) const { return state_.limit.left(now); }
+  [[nodiscard]] std::ptrdiff_t recent_fences(Instant now) const { return state_.limit.recent(now); }
   // How much longer than the silence timeout this node would wait before it fences an unreachable partner.
   [[nodiscard]] Duration tie_break_delay() const {
     return state_.signs.agreed() ? Duration{} : split_delay(state_.rules.tie_break());
@@ -96,13 +99,16 @@ class Engine {
 
  private:
   void route(Instant now, const Event& event);
-  void on_verdict(Instant now, const heartbeat::Assessment& assessment);
+  void on_verdict(Instant now, const PartnerAssessed& event);
   void on_block(Instant now, const PartnerBlock& block);
   void on_copy(Instant now, const CopySeen& seen);
   void on_lease_preconditions(Instant now, const LeasePreconditions& preconditions);
   void on_tick(Instant now);
-  void settle(Instant now);
-  void remember_turns();
+  // The phases that follow every event.
+  void observe(Instant now);
+  void prove(Instant now);
+  void act(Instant now);
+  void guard(Instant now);
   void follow_copies();
   void log_isolation(Instant now);
 
@@ -112,8 +118,9 @@ class Engine {
                      state_.power, state_.placement(), state_.moves};
   StandbyProbe standby_{state_, driver_};
   StorageWatch storage_{state_, driver_};
-  FenceDriver fencing_{state_,       state_.out,     state_.partner,     state_.fence, state_.power,
-                       state_.limit, state_.history, state_.down_proofs, driver_};
+  FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence, state_.power,
+                       state_.limit, state_.history, state_.node_lease, driver_};
+  ProofKeeper proofs_{state_, state_.out, state_.store, state_.partner};
   PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.leases, state_.moves, driver_};
   StopRecovery stops_{state_, state_.out, state_.evacuation, state_.basis, state_.resets, driver_};
   Reconciler reconciler_{state_,       state_.out, state_.leases, state_.placement(),
@@ -123,6 +130,8 @@ class Engine {
   Shutdown shutdown_{state_, state_.out, state_.lifecycle, driver_, poisoning_, stops_};
   PoolChanger changer_{state_,         state_.config, state_.out, state_.store, state_.inhibitions,
                        state_.partner, standby_,      driver_};
+  std::vector<std::optional<std::uint64_t>> connections_ =
+      std::vector<std::optional<std::uint64_t>>(state_.pools.size());
   bool isolation_logged_ = false;
 };
 

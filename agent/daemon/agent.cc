@@ -181,7 +181,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   health_->announce_start();
   // From the first heartbeat until this step, the partner takes the previous hapaird's status for current.
   link_.start();
-  started.split = fencing_->resume_split(boot_id_);
+  started.memory = fencing_->load_memory(boot_id_);
   step(started);
   replication_.start();
   pools_.start();
@@ -229,7 +229,9 @@ void Agent::step(const Event& event) {
 void Agent::apply(EngineOutput output) {
   if (output.persist) writer_->write(output.persist->generation, output.persist->state);
   for (Record& record : output.records) log(std::move(record));
-  const auto goes_first = [](const Command& command) { return std::holds_alternative<StoreAgreement>(command); };
+  const auto goes_first = [](const Command& command) {
+    return std::holds_alternative<StoreAgreement>(command) || std::holds_alternative<SaveMemory>(command);
+  };
   for (const Command& command : output.commands) {
     if (goes_first(command)) run(command);
   }
@@ -237,7 +239,7 @@ void Agent::apply(EngineOutput output) {
     ccm::AgentBlockLayout block = engine_.block();
     set_node_field(block, NodeField::relay_wanted, relay_.wanted() ? 1 : 0);
     set_node_field(block, NodeField::mixed_high, node_word(block, NodeField::mixed_high) | kDecryptsRelay);
-    link_.publish(block);
+    link_.publish(block, engine_.extension());
     fleet_.publish();
   }
   if (output.reply) reply_ = std::move(output.reply);
@@ -261,7 +263,7 @@ void Agent::run(const Command& command) {
                  [this](const HurryAction& c) { pools_.resources().hurry(c.resource, c.within); },
                  [this](const CheckStorage& c) { reloader_.check_storage(c); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
-                 [this](const SaveSplit& c) { fencing_->save_split(boot_id_, c.terms); },
+                 [this](const SaveMemory& c) { fencing_->save_memory(boot_id_, c.memory); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },
                  [this](const CancelFence& c) { fencing_->cancel_round(c); },
                  [this](const QueryPower&) { fencing_->query_power(); },
@@ -427,12 +429,12 @@ void Agent::log_partner_problem() {
 }
 
 void Agent::partner_assessed(const heartbeat::Assessment& assessment) {
-  step(PartnerAssessed{assessment});
+  step(PartnerAssessed{assessment, link_.acknowledged_at()});
   fencing_->partner_changed();
 }
-void Agent::partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
-                              bool heard) {
-  step(PartnerBlock{block, boot_id, channel, heard});
+void Agent::partner_published(const PartnerBlock& status) {
+  const ccm::AgentBlockLayout& block = status.block;
+  step(status);
   if (const auto& view = engine_.partner(); view && view->run_id == block.agent_life && view->serial == block.serial)
     relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0,
                              (node_word(block, NodeField::mixed_high) & kDecryptsRelay) != 0);
@@ -584,6 +586,7 @@ control::v1::StatusReply Agent::status() {
   control::v1::StatusReply reply = status_without_health();
   *reply.mutable_health() = health_->assess(reply);
   describe_uncovered(config_, reply);
+  describe_recent_fences(engine_, clock_->now(), reply);
   return reply;
 }
 

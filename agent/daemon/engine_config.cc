@@ -54,6 +54,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
     plan.limits = pool.limits;
     plan.digest = pool_digest(pool);
     plan.usage_digest = usage_digest(pool);
+    plan.full_digests = full_digests(pool);
     plan.has_storage = has_usages(pool);
     plan.replicated = drbd_of(pool).has_value();
     plan.on_stop_failure = pool.on_stop_failure;
@@ -106,7 +107,8 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
                 .fence_acting = split_times(config.fencing).acting,
                 .queries_power = std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0,
                 .fence_targets = fence_targets_of(config.fencing),
-                .has_mailbox = !deciding_disks(config.pair).empty()};
+                .has_mailbox = !deciding_disks(config.pair).empty(),
+                .fences_disks = std::ranges::count(config.fencing.devices, StatusMeaning::reservation, proof_of) > 0};
   if (out.policy.cluster_decides) {
     out.policy.automatic_takeover = out.policy.automatic_giveback = out.policy.hand_over_at_shutdown = false;
     out.policy.fences = false;

@@ -8,8 +8,8 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/limits.h"
+#include "agent/proof/fencing/boot_record.h"
 #include "agent/proof/fencing/device_status.h"
-#include "agent/proof/fencing/split_record.h"
 
 namespace hapair::agent {
 
@@ -32,19 +32,15 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
   fencer_.resume_power_on(power_on_, [this](const FenceStep& step) { log_step(step); });
 }
 
-void FenceService::save_split(const BootId& boot, const std::optional<SplitTerms>& terms) const {
-  if (const auto saved = SplitRecord(config_->pair.run_dir, boot).save(terms); !saved)
-    log(Severity::warning, "turns-not-kept", "do not restart hapaird during this split: " + saved.error());
+void FenceService::save_memory(const BootId& boot, const BootMemory& memory) const {
+  if (const auto saved = BootRecord(config_->pair.run_dir, boot).save(memory); !saved)
+    log(Severity::warning, "turns-not-kept", "do not restart hapaird while the partner is away: " + saved.error());
 }
 
-std::optional<SplitTerms> FenceService::resume_split(const BootId& boot) const {
-  const auto loaded = SplitRecord(config_->pair.run_dir, boot).load();
-  if (!loaded) log(Severity::warning, "turns-not-kept", "the turns to fence count from now: " + loaded.error());
-  std::optional<SplitTerms> terms = loaded.value_or(std::nullopt);
-  // The links may have returned while no hapaird ran. The partner then counts from their next failure.
-  if (terms) terms->began = std::max(terms->began, link_->last_heard_by_ccm());
-  save_split(boot, terms);
-  return terms;
+BootMemory FenceService::load_memory(const BootId& boot) const {
+  const auto loaded = BootRecord(config_->pair.run_dir, boot).load();
+  if (!loaded) log(Severity::warning, "turns-not-kept", "what was known about the partner is lost: " + loaded.error());
+  return loaded.value_or(BootMemory{});
 }
 
 void FenceService::restore_power() {

@@ -34,8 +34,8 @@ class FenceService {
   void partner_changed();
   void compare_targets(const FenceTargets& partner) { monitor_.compare_targets(partner); }
   void expect_power_off() { monitor_.expect_power_off(); }
-  void save_split(const BootId& boot, const std::optional<SplitTerms>& terms) const;
-  [[nodiscard]] std::optional<SplitTerms> resume_split(const BootId& boot) const;
+  void save_memory(const BootId& boot, const BootMemory& memory) const;
+  [[nodiscard]] BootMemory load_memory(const BootId& boot) const;
 
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   // True if one level of power devices last read "off", and hapair is not about to switch the partner on.

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 #include "agent/base/os/printable.h"
+#include "agent/base/state/hold_cause.h"
 #include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
@@ -31,8 +32,8 @@ constexpr Duration kWaitAfterContact = std::chrono::seconds(10);
 constexpr Duration kRetryExpiry = std::chrono::seconds(60);
 
 // Leaves room for the "..." of a truncated text.
-HoldNote note_of(const std::string& by, const std::string& reason, std::int64_t since_wall_us) {
-  return {printable_line(by, kByBytes - 3), printable_line(reason, kReasonBytes - 3), since_wall_us};
+HoldNote note_of(const std::string& by, const std::string& reason, HoldCause cause, std::int64_t since_wall_us) {
+  return {printable_line(by, kByBytes - 3), printable_line(reason, kReasonBytes - 3), since_wall_us, {}, cause};
 }
 
 }  // namespace
@@ -55,14 +56,14 @@ void HoldService::start() {
   notes_ = HoldNotes(std::move(*notes));
 }
 
-// Setting the standby again would replace the reason that marks the file as outdated.
+// Setting the standby again would replace the cause that marks the file as outdated.
 std::string HoldService::refusal(const OperatorCommand& command) const {
   using Kind = OperatorCommand::Kind;
   if ((command.kind != Kind::standby_on && command.kind != Kind::standby_off) || command.ignore_vetoes) return {};
   const std::string own = config_.pair.node.text();
   const std::string node = command.node.empty() ? own : command.node;
   const auto note = notes().find({HoldKind::standby, node});
-  if (note == notes().end() || !note->second.reason.starts_with(kOutdatedFileReason)) return {};
+  if (note == notes().end() || !marks_outdated_file(note->second.cause)) return {};
   return fmt::format(
       "{0} is in standby because its configuration is outdated; run on {1}: hapair apply. If {1} is lost, use the old "
       "file with: hapair standby off {0} --ignore-vetoes",
@@ -76,7 +77,7 @@ void HoldService::on_command(const OperatorCommand& command) {
                                  : command.node.empty()         ? config_.pair.node.text()
                                                                 : command.node};
     if (command.kind == each.sets) {
-      HoldNote note = note_of(command.by, command.reason, clock_.wall_us());
+      HoldNote note = note_of(command.by, command.reason, command.cause, clock_.wall_us());
       if (command.length) note.ends = clock_.now() + *command.length;
       notes_.set(key, std::move(note));
       active_.insert(key);
@@ -96,7 +97,7 @@ void HoldService::take_from_partner(const control::v1::NodeReport& report) {
     const auto key = std::ranges::find_if(
         active_, [&hold](const HoldKey& each) { return hold.kind() == each.kind && hold.subject() == each.subject; });
     if (key == active_.end() || hold.since_wall_us() <= 0) continue;
-    HoldNote note = note_of(hold.by(), hold.reason(), hold.since_wall_us());
+    HoldNote note = note_of(hold.by(), hold.reason(), cause_of(hold), hold.since_wall_us());
     if (hold.has_left_ns()) note.ends = clock_.now() + std::clamp(Duration(hold.left_ns()), Duration{}, kLongestLimit);
     changed |= notes_.take_from_partner(*key, std::move(note));
   }

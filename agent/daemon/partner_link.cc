@@ -4,7 +4,6 @@
 #include <sys/epoll.h>
 
 #include <algorithm>
-#include <cstring>
 #include <span>
 #include <utility>
 
@@ -135,7 +134,7 @@ void PartnerLink::try_connect() {
   blocks_.forget_delivered();
   end_poison();  // a restarted ccmd knows no order, and will answer none
   listener_->own_ccm_changed(true, "");
-  if (published_) client_->publish(*published_);
+  if (published_) client_->publish(published_->agent, published_->extension);
   client_->set_refused_config(refused_config_);
   give_feed();
   client_->beat();
@@ -226,7 +225,7 @@ bool PartnerLink::rails_silent() const { return watch_.assessment().verdict == h
 void PartnerLink::take_page(const ccm::ObservationLayout& raw, const ccm::StatusView& page) {
   const BlockReading reading{page.incarnation, page.ccm_beat, page.boot_id, instant_of_ns(raw.posted_ns),
                              instant_of_ns(raw.when_ns)};
-  if (blocks_.take_page(reading, page.agent)) listener_->partner_published(page.agent, page.boot_id, {}, false);
+  if (blocks_.take_page(reading, page.agent)) deliver({page.agent, page.boot_id, {}, false, page.extension});
 }
 
 // The heartbeat that came with this notice has already been received and assessed.
@@ -234,8 +233,7 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   const auto bytes = std::as_bytes(std::span(raw.page));
   const auto beat = ccm::parse_beat(bytes.first(ccm::kBeatBytes));
   if (!beat || raw.channel >= limits_.network_names.size()) return;
-  ccm::NoticeLayout notice;
-  std::memcpy(&notice, bytes.data() + ccm::kNoticeAt, sizeof notice);
+  const ccm::Notice notice = ccm::notice_in(bytes.first<ccm::kDiskBlockBytes>());
   const BlockReading reading{beat->incarnation, beat->news.ccm_beat, beat->boot_id, instant_of_ns(raw.posted_ns),
                              instant_of_ns(raw.when_ns)};
   const AgentBeat agent{beat->news.agent_state, beat->news.agent_beat, beat->news.agent_life};
@@ -246,7 +244,14 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   if (fate != NoticeOutcome::handed_on) return update_heard(reading.until);
   // Send the status and `heard` in one event, so that the engine does not act on either alone.
   reported_heard_ = blocks_.agent_heard(reading.until, rails_silent());
-  listener_->partner_published(notice.agent, beat->boot_id, notice_channel_, reported_heard_);
+  deliver({notice.agent, beat->boot_id, notice_channel_, reported_heard_, notice.extension});
+}
+
+// An older ccmd cannot publish this node's extension. Both nodes must then keep the older rules.
+void PartnerLink::deliver(PartnerBlock status) {
+  if (!client_) return;
+  if (!client_->carries_extension()) status.extension = {};
+  listener_->partner_published(status);
 }
 
 void PartnerLink::update_heard(Instant now) {
@@ -254,9 +259,9 @@ void PartnerLink::update_heard(Instant now) {
   if (std::exchange(reported_heard_, heard) != heard) listener_->partner_heard(heard, notice_channel_);
 }
 
-void PartnerLink::publish(const ccm::AgentBlockLayout& block) {
-  published_ = block;
-  if (client_) client_->publish(block);
+void PartnerLink::publish(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension) {
+  published_ = {block, extension};
+  if (client_) client_->publish(block, extension);
 }
 
 void PartnerLink::set_refused_config(bool refused) {
@@ -375,13 +380,15 @@ std::optional<ccm::CcmSelfLayout> PartnerLink::own_ccm() const {
   return client_->self();
 }
 
-Instant PartnerLink::last_heard_by_ccm() const {
+// A rail needs both directions for any heartbeat.
+std::optional<Instant> PartnerLink::acknowledged_at() const {
   std::int64_t heard_ns = 0;
   if (const auto self = own_ccm()) {
     for (const auto& rail : self->rails) heard_ns = std::max(heard_ns, rail.written_here_at_ns);
-    for (const auto& network : self->networks) heard_ns = std::max(heard_ns, network.heard_at_ns);
+    for (const auto& network : self->networks)
+      heard_ns = std::max(heard_ns, std::min(network.heard_at_ns, network.reached_at_ns));
   }
-  return instant_of_ns(heard_ns);
+  return heard_ns == 0 ? std::nullopt : std::optional(instant_of_ns(heard_ns));
 }
 
 }  // namespace hapair::agent

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "agent/base/os/event_source.h"
+#include "agent/core/model/engine_events.h"
 #include "agent/core/partner/partner_blocks.h"
 #include "agent/daemon/beat_times.h"
 #include "agent/proof/fencing/poisoner.h"
@@ -27,10 +28,8 @@ class PartnerLinkListener {
   // The order was withdrawn before it was obeyed.
   virtual void poison_over(const ccm::PoisonOrder& order) = 0;
   virtual void partner_assessed(const heartbeat::Assessment& assessment) = 0;
-  // The authenticated status of the partner's hapaird has changed. `channel` is, for example, "mailbox disk shared", or
-  // empty for a rail. `heard` is as in partner_heard(), which is not called separately.
-  virtual void partner_published(const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel,
-                                 bool heard) = 0;
+  // The authenticated status of the partner's hapaird has changed. partner_heard() is not called separately.
+  virtual void partner_published(const PartnerBlock& status) = 0;
   // Called when `heard` changes: whether the partner's hapaird is heard on a mailbox disk while the rails are silent.
   virtual void partner_heard(bool heard, const std::string& channel) = 0;
   // Reports an authenticated page, before the verdict and status that follow from it. Called when the partner's boot ID
@@ -57,7 +56,7 @@ class PartnerLink final : public Poisoner {
   PartnerLink& operator=(const PartnerLink&) = delete;
 
   void start();
-  void publish(const ccm::AgentBlockLayout& block);
+  void publish(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension = {});
   // Tells the partner whether hapaird refused its configuration file. It is sent again after ccmd restarts.
   void set_refused_config(bool refused);
   // Empty while ccmd is not connected.
@@ -80,8 +79,9 @@ class PartnerLink final : public Poisoner {
 
   [[nodiscard]] const heartbeat::PartnerWatch& watch() const { return watch_; }
   [[nodiscard]] std::optional<ccm::CcmSelfLayout> own_ccm() const;
-  // When the running ccmd last received a heartbeat on any link, also before this hapaird started.
-  [[nodiscard]] Instant last_heard_by_ccm() const;
+  // When heartbeats last passed in both directions, also before this hapaird started. Empty if the running ccmd has had
+  // none.
+  [[nodiscard]] std::optional<Instant> acknowledged_at() const;
   [[nodiscard]] const BeatTimes& beat_times() const { return beat_times_; }
   // The longest delay of ccmd's reads or hapaird's heartbeats since the last call.
   Duration take_latest() { return std::exchange(latest_, Duration{}); }
@@ -96,6 +96,7 @@ class PartnerLink final : public Poisoner {
   void take(const ccm::ObservationLayout& raw);
   void take_page(const ccm::ObservationLayout& raw, const ccm::StatusView& page);
   void take_notice(const ccm::ObservationLayout& raw);
+  void deliver(PartnerBlock status);
   void update_heard(Instant now);
   [[nodiscard]] bool rails_silent() const;
   void on_tick();
@@ -118,7 +119,7 @@ class PartnerLink final : public Poisoner {
   heartbeat::PartnerWatch watch_;
   BeatTimes beat_times_;
   std::optional<ccm::Client> client_;
-  std::optional<ccm::AgentBlockLayout> published_;
+  std::optional<ccm::AgentStatusLayout> published_;
   bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
   bool feed_given_ = false;                    // feed() was called

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/base/os/printable.h"
+#include "agent/base/state/hold_cause.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/uncovered.h"
 #include "agent/daemon/partner_problem.h"
@@ -319,6 +320,7 @@ void describe_node(const Engine& engine, const AgentConfig& config, Instant now,
     out.set_what(std::string(text_of(report.what)));
     out.set_by(report.inhibition.by);
     out.set_reason(report.inhibition.reason);
+    set_cause(out, report.inhibition.cause);
     out.set_since_wall_us(report.inhibition.since.count() * 1000);
     if (report.left) out.set_left_ns(report.left->count());
   }
@@ -330,6 +332,17 @@ void describe_node(const Engine& engine, const AgentConfig& config, Instant now,
     reply.set_node_in_cluster(name_in_cluster(config, config.pair.node));
     reply.set_partner_in_cluster(name_in_cluster(config, config.pair.partner));
   }
+}
+
+void describe_recent_fences(const Engine& engine, Instant now, control::v1::StatusReply& reply) {
+  const std::ptrdiff_t count = engine.recent_fences(now);
+  if (count == 0) return;
+  const EngineConfig& config = engine.config();
+  const std::optional<std::uint32_t> left = engine.fences_left(now);
+  reply.mutable_health()->set_recent_fences(
+      fmt::format("{} has fenced {} {} in the last {} min{}", config.self.view(), config.partner.view(),
+                  count == 1 ? "once" : fmt::format("{} times", count), config.policy.fence_window / kMinute,
+                  left ? fmt::format("; fencing.limit allows {} more", *left) : ""));
 }
 
 void describe_uncovered(const AgentConfig& config, control::v1::StatusReply& reply) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include "agent/base/state/hold_cause.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/health/finding.h"
 #include "ccm/base/enum_text.h"
@@ -51,7 +52,7 @@ Hold local_hold(const std::string& what, const std::string& node) {
 // A hold that one of hapair's commands has set is ended by another command than usual.
 void advise_on_release(const StatusReply& status, Hold& hold, control::v1::Health& health) {
   const bool outdated = &hold == outdated_file_hold(health);
-  if (!outdated && hold.reason() != kPairStopReason) return;
+  if (!outdated && cause_of(hold) != HoldCause::pair_stop) return;
   const std::string release =
       outdated ? run_on(hold.subject() == status.node() ? status.partner() : status.node(), "hapair apply")
                : run_on("", "hapair pair start");
@@ -83,6 +84,7 @@ std::vector<Hold> own_holds(const StatusReply& status, const HoldNoteMap& notes)
     if (note == notes.end()) continue;
     hold.set_by(note->second.by);
     hold.set_reason(note->second.reason);
+    set_cause(hold, note->second.cause);
     hold.set_since_wall_us(note->second.since_wall_us);
     if (const auto& ends = note->second.ends)
       hold.set_left_ns(std::max<std::int64_t>(ns_of(*ends) - status.now_ns(), 0));
@@ -90,9 +92,10 @@ std::vector<Hold> own_holds(const StatusReply& status, const HoldNoteMap& notes)
   for (const auto& inhibition : status.inhibitions()) {
     if (inhibition.what() == Inhibited::partner_maintenance) continue;
     Hold& hold = holds.emplace_back(local_hold(inhibition.what(), status.node()));
-    if (inhibition.reason() == kApplyHoldReason) hold.set_release(kFinishApply);
+    if (cause_of(inhibition) == HoldCause::apply) hold.set_release(kFinishApply);
     hold.set_by(inhibition.by());
     hold.set_reason(inhibition.reason());
+    set_cause(hold, cause_of(inhibition));
     hold.set_since_wall_us(inhibition.since_wall_us());
     if (inhibition.has_left_ns()) hold.set_left_ns(inhibition.left_ns());
   }
@@ -115,13 +118,13 @@ void list_holds(const StatusReply& status, const HealthFacts& facts, control::v1
 
 const Hold* outdated_file_hold(const control::v1::Health& health) {
   const auto found = std::ranges::find_if(health.holds(), [](const Hold& hold) {
-    return hold.kind() == HoldKind::standby && hold.reason().starts_with(kOutdatedFileReason);
+    return hold.kind() == HoldKind::standby && marks_outdated_file(cause_of(hold));
   });
   return found == health.holds().end() ? nullptr : &*found;
 }
 
 bool held_by_apply(const StatusReply& status) {
-  return std::ranges::count(status.inhibitions(), kApplyHoldReason, &control::v1::InhibitionStatus::reason) > 0;
+  return std::ranges::count(status.inhibitions(), HoldCause::apply, cause_of<control::v1::InhibitionStatus>) > 0;
 }
 
 }  // namespace hapair::agent

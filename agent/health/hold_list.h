@@ -13,10 +13,8 @@ std::set<HoldKey> shared_holds(const control::v1::StatusReply& status);
 std::vector<control::v1::Hold> own_holds(const control::v1::StatusReply& status, const HoldNoteMap& notes);
 void list_holds(const control::v1::StatusReply& status, const HealthFacts& facts, control::v1::Health& health);
 
-// The reason of the hold with which `hapair apply` disables takeover while the nodes' links differ.
-inline constexpr std::string_view kApplyHoldReason =
-    "hapair apply is changing the links; if it has ended, run it again";
-// The next step during that hold. The partner may be silent and still serve, so a takeover could fence it.
+// The next step while `hapair apply` has disabled takeover. The partner may be silent and still serve, so a takeover
+// could fence it.
 inline constexpr const char* kFinishApply =
     "wait for hapair apply, or run it again; only if the other node is off, use hapair enable takeover";
 bool held_by_apply(const control::v1::StatusReply& status);

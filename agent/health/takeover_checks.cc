@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include "agent/base/state/hold_cause.h"
 #include "agent/config/policy_config.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
@@ -43,7 +44,7 @@ std::string enable_here(const StatusReply& status, const HealthFacts& facts) {
 // The partner's heartbeat does not tell a hold from its configuration. Its report lists the holds, if there is one.
 std::string enable_on_partner(const std::string& partner, const HealthFacts& facts) {
   const auto& holds = facts.partner_report.holds();
-  if (std::ranges::count(holds, kApplyHoldReason, &control::v1::Hold::reason) > 0) return kFinishApply;
+  if (std::ranges::count(holds, HoldCause::apply, cause_of<control::v1::Hold>) > 0) return kFinishApply;
   if (std::ranges::count(holds, "no-takeover", &control::v1::Hold::kind) > 0) return end_hold(partner);
   return facts.automatic_takeover ? run_on(partner, "hapair health") : set_automatic(partner);
 }
@@ -72,7 +73,8 @@ Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
               .faults = view.faults,
               .has_devices = view.fences_on_request || !view.extended};
   for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
-    if (!view.pools.at(i++).armed && pool.state() == PoolState::serving) taker.unleased.push_back(pool.name());
+    if (!view.pools.at(i++).armed && !view.lease.armed && pool.state() == PoolState::serving)
+      taker.unleased.push_back(pool.name());
   }
   return taker;
 }

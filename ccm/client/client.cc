@@ -154,6 +154,7 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
   auto ring = map_checked(answer->fds[0], sizeof(ObservationRing), false);
   if (!ring) return std::unexpected(ring.error());
   auto block = map_checked(answer->fds[1], sizeof(ClientBlock), true);
+  if (!block) block = map_checked(answer->fds[1], offsetof(ClientBlock, extension), true);  // an older ccmd
   if (!block) return std::unexpected(block.error());
 
   auto state = std::make_unique<State>();
@@ -235,8 +236,14 @@ std::optional<WatchdogStanding> Client::watchdog() const {
                           .bound = reset_bound_of(timeout)};
 }
 
-void Client::publish(const AgentBlockLayout& agent) {
-  sequence_write(state_->block().agent_sequence, state_->block().agent, agent);
+bool Client::carries_extension() const { return state_->block_memory.bytes().size() >= sizeof(ClientBlock); }
+
+void Client::publish(const AgentBlockLayout& agent) { publish(agent, {}); }
+
+void Client::publish(const AgentBlockLayout& agent, const AgentExtensionLayout& extension) {
+  ClientBlock& block = state_->block();
+  if (!carries_extension()) return sequence_write(block.agent_sequence, block.agent, agent);
+  sequence_write(block.agent_sequence, agent_status(block), {agent, extension});
 }
 
 std::uint64_t Client::ask_for_poison(bool resets) {

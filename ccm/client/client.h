@@ -70,6 +70,9 @@ class Client {
   // Reports this client's progress to the partner with the next heartbeat. It may be called at any rate.
   void progress(const Progress& now);
   void publish(const AgentBlockLayout& agent);
+  void publish(const AgentBlockLayout& agent, const AgentExtensionLayout& extension);
+  // False for a ccmd before 0.5.0, which publishes only the block.
+  [[nodiscard]] bool carries_extension() const;
 
   // Sets a deadline after which the watchdog is no longer fed, so that the node resets. Use it when the partner takes
   // over at that time and this client cannot guarantee to stop by then. The deadline holds until the next call, even if

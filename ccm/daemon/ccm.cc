@@ -103,8 +103,8 @@ Instant Ccm::turn(Instant now) {
     // While any rail is silent, send at every ccmd heartbeat, so that a network with a long interval is heard in time.
     // The partner sees the same failure and does likewise.
     const bool at_once = !std::ranges::all_of(rails_, &Rail::shows_partner);
-    const AgentBlockLayout& agent = rails_.front().page().agent;
-    for (Network& network : networks_) network.beat(now, own, agent, at_once);
+    const StatusPageLayout& page = rails_.front().page();
+    for (Network& network : networks_) network.beat(now, own, page, at_once);
   }
   if (poison_.turn(now, rails_, clients_.agent_poison_state())) publish(now);
   ports_.take_rails(rails_);

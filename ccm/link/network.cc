@@ -80,10 +80,10 @@ void Network::take(Instant now, Duration late, ObservationWriter& observations) 
   if (carrier_) receive(now, late, observations);
 }
 
-void Network::beat(Instant now, const BeatNews& news, const AgentBlockLayout& agent, bool at_once) {
+void Network::beat(Instant now, const BeatNews& news, const StatusPageLayout& page, bool at_once) {
   if (!carrier_) return;
   // A disk is never written more often than its configured interval.
-  if (beats_++ % every_ == 0 || (at_once && disk_ == nullptr)) send(now, news, agent);
+  if (beats_++ % every_ == 0 || (at_once && disk_ == nullptr)) send(now, news, page);
   show();
 }
 
@@ -170,14 +170,14 @@ void Network::report_notice(Instant now, std::span<const std::byte> block, const
   observations.write(observation_);
 }
 
-bool Network::send_block(Instant now, const BeatNews& news, const AgentBlockLayout& agent) {
+bool Network::send_block(Instant now, const BeatNews& news, const StatusPageLayout& page) {
   const auto beat = exchange_.make(now, news);
-  encode_notice(block_, beat, agent, notice_keys_.current());
+  encode_notice(block_, beat, page.agent, notice_keys_.current(), page.extension);
   return carrier_->send(block_);
 }
 
-void Network::send(Instant now, const BeatNews& news, const AgentBlockLayout& agent) {
-  const bool sent = disk_ != nullptr ? send_block(now, news, agent) : carrier_->send(exchange_.make(now, news));
+void Network::send(Instant now, const BeatNews& news, const StatusPageLayout& page) {
+  const bool sent = disk_ != nullptr ? send_block(now, news, page) : carrier_->send(exchange_.make(now, news));
   if (!sent) ++self_.send_failed;
   self_.send_errno = carrier_->error();
   const auto refused = disk_ != nullptr ? disk_->refused() : std::nullopt;

@@ -29,9 +29,9 @@ class Network {
 
   // Call take() and beat() at each of ccmd's heartbeats. take() handles what has arrived; `late` is the loop's delay.
   void take(Instant now, Duration late, ObservationWriter& observations);
-  // Sends a heartbeat if one is due on this network, or if `at_once` is set. A disk also gets `agent`, the block that
-  // this node currently publishes.
-  void beat(Instant now, const BeatNews& news, const AgentBlockLayout& agent, bool at_once);
+  // Sends a heartbeat if one is due on this network, or if `at_once` is set. A disk also gets hapaird's part of
+  // this node's current `page`.
+  void beat(Instant now, const BeatNews& news, const StatusPageLayout& page, bool at_once);
   void set_keys(const LinkKeys& keys);
   // Whether an authentic heartbeat of another format version has arrived since the last call.
   bool take_other_version() { return std::exchange(other_version_, false); }
@@ -45,8 +45,8 @@ class Network {
   void report_beat(Instant came, Duration late, std::span<const std::byte> beat, ObservationWriter& observations);
   void report_notice(Instant now, std::span<const std::byte> block, const BeatView& beat,
                      ObservationWriter& observations);
-  bool send_block(Instant now, const BeatNews& news, const AgentBlockLayout& agent);
-  void send(Instant now, const BeatNews& news, const AgentBlockLayout& agent);
+  bool send_block(Instant now, const BeatNews& news, const StatusPageLayout& page);
+  void send(Instant now, const BeatNews& news, const StatusPageLayout& page);
   void log_refusal(Instant now, BeatRefusal refusal);
   void log_refusal(Instant now, NoticeRefusal refusal);
   void log_sending(Instant now);

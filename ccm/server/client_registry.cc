@@ -374,8 +374,8 @@ void ClientRegistry::copy_to(StatusPageLayout& page) {
         agent_trouble_ = refused_config(block) ? kTroubleAgentConfig : 0;
         const AgentPoisonState words = words_of(block);
         // If hapaird died while writing, its last complete block stays.
-        if (const auto agent = sequence_read(block.agent_sequence, block.agent)) {
-          if (agent->serial != 0) agent_ = *agent;
+        if (const auto status = sequence_read(block.agent_sequence, agent_status(block))) {
+          if (status->agent.serial != 0) agent_ = *status;
           agent_poison_state_ = words;
         }
       }
@@ -390,7 +390,8 @@ void ClientRegistry::copy_to(StatusPageLayout& page) {
     out.stall_limit_ms = slot.stall_limit_ms;
     out.state = static_cast<std::uint8_t>(slot.state);
   }
-  page.agent = agent_;
+  page.agent = agent_.agent;
+  page.extension = agent_.extension;
 }
 
 }  // namespace hapair::ccm

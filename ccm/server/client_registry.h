@@ -172,7 +172,7 @@ class ClientRegistry final : public PortClients {
   std::optional<ObservationWriter> writer_;
   std::array<Connection, 2 * kMaxClients> connections_;
   std::array<Slot, kMaxClients> slots_;
-  AgentBlockLayout agent_{};
+  AgentStatusLayout agent_{};
   AgentPoisonState agent_poison_state_;
   std::function<ClientRefusal()> reload_keys_;
   std::uint8_t agent_trouble_ = 0;

@@ -6,7 +6,9 @@
 //     0    the header (DiskHeaderLayout). Nothing is written unless it names this pair.
 //     1    the lower node's newest heartbeat (BeatDatagramLayout) and notice (notice.h), then zeros
 //     2    the same for the upper node
-//     3-7  reserved, zero
+//     3    the lower node's slot for the leases of whole nodes (OwnershipSlotLayout); zero before 0.5.0
+//     4    the same for the upper node
+//     5-7  reserved, zero
 //     8-   the lower node's ownership slots (OwnershipSlotLayout), one block per pool in configuration order
 //     24-  the same for the upper node
 #pragma once
@@ -27,6 +29,7 @@ inline constexpr std::uint64_t kDiskMagic = 0x314b534944504148;  // "HAPDISK1"
 inline constexpr std::uint16_t kDiskVersion = 3;                 // version 1 had no ownership slots; 2 had no area ID
 inline constexpr std::size_t kDiskBlockBytes = 4096;
 inline constexpr std::size_t kFirstSlotBlock = 8;
+inline constexpr std::size_t kNodeSlotPlace = kMaxPools;  // takes the place of a pool's index
 inline constexpr std::size_t kDiskBlocks = kFirstSlotBlock + 2 * kMaxPools;
 inline constexpr std::size_t kDiskBytes = kDiskBlocks * kDiskBlockBytes;
 static_assert(kDiskBytes == std::size_t{160} * 1024, "as the operator is told");
@@ -78,6 +81,7 @@ std::expected<DiskAreaId, DiskError> check_disk_header(std::span<const std::byte
 inline std::size_t beat_block(const NodeName& of, const NodeName& other) { return of.view() < other.view() ? 1 : 2; }
 // The block of a node's ownership slot for a pool. `lower` is true if the node's name sorts first.
 inline std::size_t slot_block(bool lower, std::size_t pool_place) {
+  if (pool_place == kNodeSlotPlace) return lower ? 3 : 4;
   return kFirstSlotBlock + (lower ? 0 : kMaxPools) + pool_place;
 }
 

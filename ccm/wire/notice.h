@@ -4,6 +4,7 @@
 //   offset in the node's block
 //      0  the heartbeat (BeatDatagramLayout)
 //    512  the notice (NoticeLayout)
+//   2048  its extension (NoticeExtensionLayout), if the notice says so
 //
 // The MAC uses a key derived from the pair's, and also covers the heartbeat. So the heartbeat proves the notice's
 // sender, incarnation and freshness (ccm/network/beat_exchange.h), and a notice from a different write is rejected. The
@@ -32,7 +33,8 @@ inline constexpr std::size_t kNoticeAt = 512;
 struct NoticeLayout {
   std::uint64_t magic;
   std::uint16_t version;
-  std::array<std::uint8_t, 6> zero;
+  std::uint8_t extended;  // 1: an extension follows; earlier releases ignore both
+  std::array<std::uint8_t, 5> zero;
   std::uint64_t incarnation;  // `incarnation` and `sequence` must equal the heartbeat's
   std::uint64_t sequence;
   AgentBlockLayout agent;
@@ -48,6 +50,17 @@ static_assert(offsetof(NoticeLayout, agent) == 32);
 static_assert(offsetof(NoticeLayout, mac) == 1120);
 static_assert(offsetof(NoticeLayout, crc) == 1136);
 static_assert(kBeatBytes <= kNoticeAt && kNoticeAt + sizeof(NoticeLayout) <= kDiskBlockBytes);
+
+inline constexpr std::size_t kNoticeExtensionAt = 2048;
+
+struct NoticeExtensionLayout {
+  AgentExtensionLayout extension;
+  ShortMac mac;       // over the notice's MAC and the extension
+  std::uint32_t crc;  // CRC32C of the same
+  std::uint32_t zero;
+};
+static_assert(sizeof(NoticeExtensionLayout) == 1048);
+static_assert(kNoticeAt + sizeof(NoticeLayout) <= kNoticeExtensionAt);
 
 // Why the notice beside an accepted heartbeat was rejected.
 enum class NoticeRefusal : std::uint8_t {
@@ -68,11 +81,14 @@ Key notice_key(const Key& pair_key);
 
 // Fills `block` with the encoded `beat` and the notice. Does not allocate.
 void encode_notice(DiskBlock& block, std::span<const std::byte, kBeatBytes> beat, const AgentBlockLayout& agent,
-                   const Key& key);
+                   const Key& key, const AgentExtensionLayout& extension = {});
 struct Notice {
   bool there = false;  // false: all zeros, from a ccmd that writes no notices
   AgentBlockLayout agent{};
+  AgentExtensionLayout extension{};
 };
+// The content of a block that open_notice() has accepted.
+Notice notice_in(std::span<const std::byte, kDiskBlockBytes> block);
 // `beat` is the accepted heartbeat from the same block. The input is untrusted, and the caller must validate hapaird's
 // block.
 std::expected<Notice, NoticeRefusal> open_notice(std::span<const std::byte> block, const BeatView& beat,

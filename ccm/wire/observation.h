@@ -212,12 +212,20 @@ struct ClientBlock {
   std::uint64_t poison_stopped;  // PoisonSelfLayout::number of the last order that hapaird has obeyed
   std::uint64_t poison_cannot;   // the number of the last order that hapaird cannot obey
   AgentBlockLayout agent;
+  AgentExtensionLayout extension;  // also under agent_sequence. The block of a ccmd before 0.5.0 ends before it.
 };
 static_assert(offsetof(ClientBlock, agent_sequence) == 32);
 static_assert(offsetof(ClientBlock, fed_until_ns) == 40);
 static_assert(offsetof(ClientBlock, fed_until_taken_ns) == 48);
 static_assert(offsetof(ClientBlock, poison_asked) == 56);
 static_assert(offsetof(ClientBlock, agent) == 80);
+// ClientBlock::agent and ClientBlock::extension, which are written and read together.
+struct AgentStatusLayout {
+  AgentBlockLayout agent;
+  AgentExtensionLayout extension;
+};
+static_assert(sizeof(ClientBlock) == offsetof(ClientBlock, agent) + sizeof(AgentStatusLayout));
+inline AgentStatusLayout& agent_status(ClientBlock& block) { return reinterpret_cast<AgentStatusLayout&>(block.agent); }
 inline constexpr std::uint64_t kClientBlockMagic = 0x314b4c4250414820;  // "HAPBLK1"
 inline constexpr std::string_view kAgentClientName = "hapaird";
 

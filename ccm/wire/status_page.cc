@@ -122,6 +122,7 @@ std::expected<StatusView, PageError> parse_status_page(std::span<const std::byte
                             slot.completed, slot.outstanding, std::chrono::milliseconds(slot.stall_limit_ms)});
   }
   view.agent = page.agent;
+  view.extension = page.extension;
   return view;
 }
 

@@ -14,7 +14,8 @@
 //    752  hapaird's block, 64 + 16 * 64      pools, owners and epochs; ccmd only copies it
 //   1840  the session's block (session_block.h)
 //   2288  the answer to the partner's poison (poison.h)
-//   2320  zero
+//   2320  the extension of hapaird's block; zero before 0.5.0
+//   3344  zero
 #pragma once
 
 #include <array>
@@ -113,6 +114,13 @@ static_assert(offsetof(AgentBlockLayout, saw_partner_serial) == 32);
 static_assert(offsetof(AgentBlockLayout, lease_over_ms) == 48);
 static_assert(offsetof(AgentBlockLayout, pools) == 64);
 
+// More of hapaird's status, always from the same publication as its block. agent/core defines and versions the content.
+// All zero if hapaird or its ccmd is older than 0.5.0.
+struct AgentExtensionLayout {
+  std::array<std::uint64_t, 128> words;
+  bool operator==(const AgentExtensionLayout&) const = default;
+};
+
 struct StatusPageLayout {
   std::uint64_t magic;
   std::uint32_t sequence;
@@ -141,7 +149,8 @@ struct StatusPageLayout {
   AgentBlockLayout agent;
   SessionBlockLayout session;
   PoisonAnswerLayout poison;
-  std::array<std::uint8_t, kPageBytes - 2320> zero_c;
+  AgentExtensionLayout extension;
+  std::array<std::uint8_t, kPageBytes - 3344> zero_c;
 };
 static_assert(sizeof(StatusPageLayout) == kPageBytes);
 static_assert(offsetof(StatusPageLayout, layout_min) == 16);
@@ -160,6 +169,7 @@ static_assert(offsetof(StatusPageLayout, clients) == 240);
 static_assert(offsetof(StatusPageLayout, agent) == 752);
 static_assert(offsetof(StatusPageLayout, session) == 1840);
 static_assert(offsetof(StatusPageLayout, poison) == 2288);
+static_assert(offsetof(StatusPageLayout, extension) == 2320);
 
 inline constexpr std::size_t kStillFrom = offsetof(StatusPageLayout, agent);
 inline constexpr std::size_t kStillBytes = kPageBytes - kStillFrom;
@@ -214,8 +224,9 @@ struct StatusHead {
 };
 // The whole page, for hapaird.
 struct StatusView : StatusHead {
-  std::vector<ClientView> clients;  // every client slot that is not free
-  AgentBlockLayout agent{};         // unvalidated; agent/core checks it
+  std::vector<ClientView> clients;   // every client slot that is not free
+  AgentBlockLayout agent{};          // unvalidated; agent/core checks it
+  AgentExtensionLayout extension{};  // the same
 };
 
 // True if magic, sequence and CRC show a consistent read.

@@ -151,8 +151,8 @@ class Replicated(Start):
         def uncovered(*more):
             answer = json.loads(self.with_pool("drbd=/dev/sdb", "--json", *more).stdout)
             return {each["kind"] for each in answer["uncovered"]} - {"storage-stalled"}
-        self.assertEqual(uncovered(), {"replication-lost", "standby-copy-lost"})
-        self.assertEqual(uncovered("--link", "10.12.0.1=10.12.0.2"), {"standby-copy-lost"})
+        self.assertEqual(uncovered(), {"replication-lost", "standby-copy-lost", "returns-alone"})
+        self.assertEqual(uncovered("--link", "10.12.0.1=10.12.0.2"), {"standby-copy-lost", "returns-alone"})
         shared = "name=q,home=beta,device=/dev/sdc,directory=/srv/q,ip=192.0.2.77/24"
         self.assertIn("mains-lost", uncovered("--pool", shared))
 

@@ -91,6 +91,8 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("mutants", Tier.FULL, "the simulator finds every seeded bug", [[*sim, "--mutants"]]),
         Stage("sim-combined", Tier.FULL, "simulator, 30,000 seeds that combine all features",
               [[*sim, "--first", "1000000000000", "--runs", "30000"]]),
+        Stage("forecast", Tier.FULL, "the forecast of 200 configurations, checked by the simulator",
+              [["env", "HAPAIR_CONFIGURATIONS=200", "build/dev/tests/scenario/forecast_test"]]),
         Stage("models", Tier.FULL, "Promela models and their mutants", [["tests/model/run"]], after=None),
         Stage("demo-faults", Tier.FULL, "the demo with each other fault",
               [demo(fault) for fault in ("hang", "reset", "reboot", "planned", "agent-kill", "agent-hang", "ccm-kill")],

@@ -1,6 +1,7 @@
 #include "tests/scenario/advice.h"
 
 #include <fmt/core.h>
+#include <algorithm>
 
 #include <optional>
 
@@ -18,7 +19,7 @@ struct Advice {
 };
 
 // Advice that depends on a partner being down is followed only if it is.
-std::optional<Advice> advice_of(const World& world, NodeIndex node) {
+std::optional<Advice> advice_of(World& world, NodeIndex node) {
   if (world.engine(node) == nullptr) return std::nullopt;
   const std::string text = world.engine(node)->node_reason().to_do;
   const bool partner_off = !world.powered(1 - node);
@@ -27,6 +28,9 @@ std::optional<Advice> advice_of(const World& world, NodeIndex node) {
   if (text.contains("hapair confirm-down") && partner_off) {
     command.kind = Kind::confirm_down;
     command.partner = world.name(1 - node);
+    command.force = text.contains("confirm-down --force") &&
+                    std::ranges::all_of(world.replicated_disks(),
+                                        [node](const ReplicatedDisk& disk) { return disk.complete(node); });
   } else if (text.contains("hapair reset-state")) {
     command.kind = Kind::reset_record;
   } else if (text.contains("hapair maintenance off")) {

@@ -56,6 +56,7 @@ struct LoopBounds {
 };
 std::unique_ptr<Checker> loop_checker(std::weak_ptr<LoopBounds> bounds);  // until the bounds are destroyed
 std::unique_ptr<Checker> survivor_checker();  // a split leaves a node on, and one that clients can reach
+std::unique_ptr<Checker> returning_partner_checker();
 std::unique_ptr<Checker> old_mount_checker();
 std::unique_ptr<Checker> only_copy_checker();
 std::unique_ptr<Checker> stays_off_checker();

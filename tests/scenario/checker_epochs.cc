@@ -38,7 +38,7 @@ class Epochs final : public Checker {
     // What nobody can read, or what was thrown away, nobody can know.
     const bool reset = world.record_reset(0) || world.record_reset(1) || world.record_corrupt(1 - node);
     if (other != nullptr && other->owner.view() == world.name(1 - node) && other->epoch >= own->epoch && !reset &&
-        !world.fence_lied() && !world.taken_blindly() && !missed_a_takeover_.at(node)) {
+        !world.fence_lied() && !world.taken_blindly() && !world.taken_alone() && !missed_a_takeover_.at(node)) {
       world.violation(fmt::format("{} starts {} at epoch {}, and the disk of {} has epoch {} as its own",
                                   world.name(node), pool.view(), own->epoch.value(), world.name(1 - node),
                                   other->epoch.value()));
@@ -49,8 +49,10 @@ class Epochs final : public Checker {
   void after_event(World& world) override {
     for (NodeIndex node = 0; node < World::kNodes; ++node) {
       const agent::Engine* engine = world.engine(node);
-      if (!world.reserved_disks().preempted(node) && !missed_a_takeover_.at(node)) continue;
-      missed_a_takeover_.at(node) = engine == nullptr || !engine->hears_partner();
+      const agent::Engine* partner = world.engine(1 - node);
+      const bool fenced = partner != nullptr && partner->last_fence() && partner->last_fence()->by_disks;
+      if (!fenced && !world.reserved_disks().preempted(node) && !missed_a_takeover_.at(node)) continue;
+      missed_a_takeover_.at(node) = !world.in_touch() || engine == nullptr || !engine->hears_partner();
     }
   }
 

@@ -1,6 +1,6 @@
 // A fence is begun only by a claim that is on the asker's disk, never of a partner that is well and in touch, or is
-// only silent while Corosync has it, and its answer proves something only for that claim, and only while nothing that
-// runs is seen of the partner.
+// only silent while Corosync has it, and its answer proves something only until the partner is back, and only while
+// nothing that runs is seen of the partner.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -46,8 +46,8 @@ class Fences final : public Checker {
     const agent::Engine* engine = world.engine(asker);
     if (engine == nullptr) return;
     for (agent::PoolIndex pool = 0; pool < engine->config().pools.size(); ++pool) {
-      fenced_for_[asker][pool] = claim_on_disk(world, asker, pool);
-      if (engine->pool_report(pool).state != agent::PoolState::fencing || fenced_for_[asker][pool].value() != 0)
+      if (engine->pool_report(pool).state != agent::PoolState::fencing ||
+          claim_on_disk(world, asker, pool).value() != 0)
         continue;
       world.violation(fmt::format("{} fences its partner for {} and its claim is not on disk", world.name(asker),
                                   world.plan(pool).name.view()));
@@ -83,11 +83,6 @@ class Fences final : public Checker {
     asked_[node] = true;
   }
 
-  void on_power_query(World& world, NodeIndex asker) override {
-    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool)
-      queried_for_[asker][pool] = claim_on_disk(world, asker, pool);
-  }
-
   void after_event(World& world) override {
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
       if (!world.corosync_withholds(n)) {
@@ -100,6 +95,11 @@ class Fences final : public Checker {
       in_touch_since_.reset();
     } else if (!in_touch_since_) {
       in_touch_since_ = world.now();
+    }
+    for (NodeIndex n = 0; n < World::kNodes; ++n) {
+      const bool back = in_touch_since_ && world.rail_works() &&
+                        world.now() - std::max(*in_touch_since_, confirmed_at_[n].value_or(Instant())) >= kSeenAgain;
+      if (back || !world.powered(n)) confirmed_at_[n].reset();
     }
     // Whoever reads what was told may have taken it away.
     const std::vector<Told>& told = world.told();
@@ -123,6 +123,7 @@ class Fences final : public Checker {
   }
 
   void look_at(World& world, const Told& told) {
+    if (told.record.kind == "fence-confirmed") confirmed_at_[told.node] = world.now();
     const auto permit = std::ranges::find(told.record.fields, "permit", &std::pair<std::string, std::string>::first);
     const bool fenced =
         told.record.kind == "permit" && permit != told.record.fields.end() && permit->second == "fenced";
@@ -142,17 +143,12 @@ class Fences final : public Checker {
       world.violation(fmt::format("{} takes {} by a fence while it sees its partner {}", name, told.record.pool.view(),
                                   text_of(engine->assessment().verdict)));
     }
-    const auto& claims = engine->last_fence()->by_query ? queried_for_ : fenced_for_;
-    for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
-      if (world.plan(pool).name != told.record.pool || claims[told.node][pool].value() != 0) continue;
+    if (!confirmed_at_[told.node])
       world.violation(
-          fmt::format("{} takes {} by a fence that began before its claim was on disk", name, told.record.pool.view()));
-    }
+          fmt::format("{} takes {} by a fence from before its partner's return", name, told.record.pool.view()));
   }
 
-  std::array<std::array<Epoch, kAllPools>, World::kNodes>
-      fenced_for_{};  // the claims on disk when the last fence began
-  std::array<std::array<Epoch, kAllPools>, World::kNodes> queried_for_{};  // likewise of the last power query
+  std::array<std::optional<Instant>, World::kNodes> confirmed_at_{};
   std::optional<Instant> in_touch_since_;
   std::array<std::optional<Instant>, World::kNodes> withheld_since_{};
   std::array<bool, World::kNodes> asked_{};

@@ -11,7 +11,7 @@ class OnlyCopy final : public Checker {
  public:
   void on_fence(World& world, NodeIndex asker) override {
     if (world.forced(asker) || world.taken_blindly() || fence_was_requested(world, asker)) return;
-    check(world, 1 - asker, "is fenced");
+    if (world.fence_switches()) check(world, 1 - asker, "is fenced");
   }
 
   void on_published(World& world, NodeIndex node, const ccm::AgentBlockLayout& block) override {

@@ -15,8 +15,8 @@ constexpr Duration kInformed = seconds(1);
 class Survivor final : public Checker {
  public:
   void on_fence(World& world, NodeIndex asker) override {
-    if (!clean_split_ || world.forced(asker) || world.taken_blindly()) return;
-    sent_.at(asker) = true;
+    sent_.at(asker) = !world.forced(asker) && !world.taken_blindly();
+    if (!clean_split_ || !sent_.at(asker)) return;
     const NodeIndex partner = 1 - asker;
     const bool only_partner = world.now() - carrier_at_.at(asker) >= kInformed &&
                               no_carrier_at_.at(partner) < in_touch_at_ - kInformed && world.sound(partner);
@@ -26,39 +26,35 @@ class Survivor final : public Checker {
   }
 
   void on_switched_off(World& world, NodeIndex victim) override {
-    switched_off_.at(victim) = sent_.at(1 - victim);
+    switched_off_.at(victim) = switched_off_by_partner_.at(victim) = sent_.at(1 - victim);
     // With delay_ms, the operator has chosen the gap between the turns.
     const bool takes_turns = world.options().bmc && world.options().fence_delays == std::array<Duration, 2>{};
-    if (takes_turns && switched_off_[0] && switched_off_[1] && !world.powered(1 - victim))
+    if (takes_turns && switched_off_by_partner_[0] && switched_off_by_partner_[1] && !world.powered(1 - victim))
       world.violation("the nodes have switched each other off");
   }
 
   void after_event(World& world) override {
     for (NodeIndex n = 0; n < World::kNodes; ++n) {
       (world.carrier(n) ? carrier_at_ : no_carrier_at_).at(n) = world.now();
-      // A node that has restarted or stalled may count the turns from another time.
+      if (world.engine(n) != nullptr) switched_off_by_partner_.at(n) = false;
       if (!world.sound(n) && !switched_off_.at(n)) clean_split_ = false;
     }
-    // A quorum device that changes sides lets both nodes fence.
-    if (world.vote() && vote_ && world.vote() != vote_) clean_split_ = false;
-    if (world.vote()) vote_ = world.vote();
     if (!world.in_touch()) {
       out_of_touch_at_ = world.now();
       return;
     }
     in_touch_at_ = world.now();
     clean_split_ = world.now() - out_of_touch_at_ >= kInformed;
-    sent_ = switched_off_ = {};
-    vote_.reset();
+    if (clean_split_) sent_ = switched_off_ = {};
   }
 
  private:
   Instant in_touch_at_;
   Instant out_of_touch_at_;
   bool clean_split_ = false;  // it began between healthy nodes, and they still are
-  std::optional<NodeIndex> vote_;
   std::array<bool, 2> sent_{};
   std::array<bool, 2> switched_off_{};
+  std::array<bool, 2> switched_off_by_partner_{};  // and its hapaird has not run since
   std::array<Instant, 2> carrier_at_{};
   std::array<Instant, 2> no_carrier_at_{};
 };

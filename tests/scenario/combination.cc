@@ -29,6 +29,7 @@ json devices_json(const Combination& combination) {
   const auto add_switch = [&](const char* name, int level) {
     devices.push_back({{"name", name},
                        {"agent", "/bin/true"},
+                       {"options", std::string_view(name) == "bmc" ? json::object() : json{{"plug", name}}},
                        {"level", level},
                        {"action", kActionNames.at(std::to_underlying(combination.action))}});
   };
@@ -42,7 +43,8 @@ json devices_json(const Combination& combination) {
   return devices;
 }
 
-json pool_json(Storage storage, std::size_t number) {
+json pool_json(const Combination& combination, std::size_t number) {
+  const Storage storage = combination.storage.at(number);
   const std::string name = fmt::format("pool{}", number);
   json resources = json::array();
   if (storage == Storage::reserved)
@@ -53,39 +55,46 @@ json pool_json(Storage storage, std::size_t number) {
                          {"parameters", {{"resource", name}, {"minor", std::to_string(number)}}}});
   }
   resources.push_back({{"name", "service"}, {"type", fmt::format("systemd:{}.service", name)}});
-  return {{"name", name}, {"home", number == 0 ? "a" : "b"}, {"resources", resources}};
+  return {{"name", name}, {"home", (number == 0) != combination.homes_swapped ? "a" : "b"}, {"resources", resources}};
 }
 
-json config_json(const Combination& combination) {
+json config_json(const Combination& combination, NodeIndex node = 0) {
   json ccm{
       {"rails", {{{"name", "eth1"}, {"fabric", "iwarp"}, {"address", "10.0.0.1"}, {"partner_address", "10.0.0.2"}}}}};
+  if (combination.network)
+    ccm["networks"] = {{{"name", "lan"}, {"address", "10.0.1.1"}, {"partner_address", "10.0.1.2"}}};
   if (combination.watchdog) ccm["watchdog"] = {{"device", "/dev/watchdog0"}, {"timeout_ms", 10'000}};
   if (combination.mailbox_disk) ccm["mailbox_disks"] = {{{"name", "mailbox"}, {"device", "/dev/mailbox"}}};
   json config{{"pair", "lab"},
-              {"node", "a"},
-              {"partner", "b"},
+              {"node", node == 0 ? "a" : "b"},
+              {"partner", node == 0 ? "b" : "a"},
               {"ccm", ccm},
               {"arbiter", kArbiterNames.at(std::to_underlying(combination.arbiter))},
-              {"pools", {pool_json(combination.storage[0], 0), pool_json(combination.storage[1], 1)}}};
+              {"pools", {pool_json(combination, 0), pool_json(combination, 1)}}};
   if (combination.devices) config["fencing"] = {{"devices", devices_json(combination)}};
   return config;
+}
+
+auto read_configuration(const json& file) {
+  agent::AgentPlaces places;
+  places.ocf_root = HAPAIR_OCF_ROOT;
+  places.reserve_program = "/bin/true";
+  return agent::read_agent_config({std::make_shared<const json>(file), ccm::ConfigProblems(std::string("drawn"))},
+                                  places);
 }
 
 bool is_accepted(const Combination& combination) {
   static std::map<json, bool> known;
   const auto [entry, is_new] = known.try_emplace(config_json(combination));
-  if (is_new) {
-    agent::AgentPlaces places;
-    places.ocf_root = HAPAIR_OCF_ROOT;
-    places.reserve_program = "/bin/true";
-    entry->second = agent::read_agent_config(
-                        {std::make_shared<const json>(entry->first), ccm::ConfigProblems(std::string("drawn"))}, places)
-                        .has_value();
-  }
+  if (is_new) entry->second = read_configuration(entry->first).has_value();
   return entry->second;
 }
 
 }  // namespace
+
+agent::AgentConfig configuration_of(const Combination& combination, NodeIndex node) {
+  return read_configuration(config_json(combination, node)).value();
+}
 
 Combination draw_combination(std::mt19937_64& random) {
   const auto pick = [&random](std::size_t below) { return static_cast<std::size_t>(random() % below); };
@@ -105,6 +114,7 @@ Combination draw_combination(std::mt19937_64& random) {
     drawn.network = pick(2) == 0;
     const bool mixed = drawn.devices == Wiring::bmc_then_disks && drawn.storage[0] != drawn.storage[1];
     if (pick(8) == 0 && drawn.storage[0] != Storage::drbd && !mixed) drawn.earlier_release = pick(2);
+    drawn.earlier_leases = pick(8) == 0 && !drawn.earlier_release;
     if (is_accepted(drawn)) return drawn;
   }
 }
@@ -119,6 +129,7 @@ WorldOptions options_for(const Combination& combination) {
   options.watchdog = options.mailbox_has_watchdog = combination.watchdog;
   options.poison_reset = combination.watchdog ? ccm::PoisonReset::watchdog : ccm::PoisonReset::sysrq;
   options.without_signs = combination.earlier_release;
+  options.earlier_leases = combination.earlier_leases;
   options.mailbox_beats = combination.mailbox_disk;
   options.mailbox_disks = combination.mailbox_disk ? 1 : 0;
   if (combination.mailbox_disk) options.policy.beats_end = milliseconds(670);
@@ -146,6 +157,7 @@ std::vector<std::string> features_of(const Combination& combination) {
   if (combination.mailbox_disk) features.emplace_back("mailbox-disk");
   if (combination.network) features.emplace_back("network");
   if (combination.earlier_release) features.emplace_back("partner=0.2.0");
+  if (combination.earlier_leases) features.emplace_back("partner=0.4.0");
   return features;
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/config/agent_config.h"
 #include "tests/scenario/world.h"
 
 namespace hapair::world {
@@ -26,10 +27,13 @@ struct Combination {
   bool mailbox_disk = false;
   bool network = false;
   std::optional<NodeIndex> earlier_release;  // 0.2.0
+  bool earlier_leases = false;               // a node runs 0.4.0
 };
 
 // Draws until hapair's own reader accepts the configuration.
 Combination draw_combination(std::mt19937_64& random);
+// The file of that node.
+agent::AgentConfig configuration_of(const Combination& combination, NodeIndex node);
 WorldOptions options_for(const Combination& combination);
 // Such as "arbiter=mailbox".
 std::vector<std::string> features_of(const Combination& combination);

@@ -47,7 +47,8 @@ struct FenceRoom::Driver {
   agent::FenceRounds rounds{in_round, kOffTime};
   FenceBehaviour behaviour = FenceBehaviour::confirmed;  // of the current round
   bool behaviour_used = false;
-  bool switched = false;   // the current device was told "off"
+  bool switched = false;  // the current device was told "off"
+  bool at_disks = false;
   std::uint64_t call = 0;  // a result counts only for the newest
   std::optional<Instant> wakeup;
   std::optional<Instant> review_at;
@@ -151,7 +152,10 @@ void FenceRoom::carry_out(NodeIndex node) {
     std::visit(Overloaded{
                    [&](const agent::RunCall& call) { run_call(node, call); },
                    [&](const agent::EndCall&) { ++driver.call; },
-                   [&](const agent::EndQuery&) { driver.switched = false; },
+                   [&](const agent::EndQuery& query) {
+                     driver.switched = false;
+                     driver.at_disks = takes_disks(driver.device(query.device));
+                   },
                    [](const agent::DevicesReleased&) {},
                    [&](const agent::AboutToSwitch&) { about_to_switch(node); },
                    [&](const agent::GivePoison&) { host_.poison(node, true); },
@@ -182,7 +186,7 @@ void FenceRoom::about_to_switch(NodeIndex node) {
   if (!driver.rounds.proceed(world_.now())) return;
   std::deque<FenceBehaviour>& behaviours = servers_.at(node).behaviours;
   if (!std::exchange(driver.behaviour_used, true) && behaviours.size() > 1) behaviours.pop_front();
-  host_.on_fence(node);
+  host_.on_fence(node, !driver.at_disks);
 }
 
 void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
@@ -397,19 +401,32 @@ void FenceRoom::repair() {
   }
 }
 
-bool FenceRoom::can_fence(NodeIndex asker, bool disks_count) const {
-  const auto confirms = [](FenceBehaviour behaviour) { return behaviour == FenceBehaviour::confirmed; };
-  if (!has_devices_ || !std::ranges::all_of(servers_.at(asker).behaviours, confirms)) return false;
-  if (!reads_power_) return true;
-  std::map<int, bool> level_works;
-  for (const Device& device : drivers_.at(asker)->wired) {
-    const PowerState state = truth(asker, device);
-    const bool locked_out = takes_disks(device) && (!disks_count || world_.reserved_disks().preempted(asker));
-    const bool works = !locked_out && has_status(device.state.plan().status) && device.state.refusal().empty() &&
-                       (state == PowerState::on || (state == PowerState::off && device.state.trust().off_is_proof()));
-    level_works.try_emplace(device.state.plan().level, true).first->second &= works;
-  }
-  return std::ranges::any_of(level_works, [](const auto& level) { return level.second; });
+bool FenceRoom::reaches_devices(NodeIndex asker) const {
+  const auto works = [](FenceBehaviour behaviour) { return behaviour == FenceBehaviour::confirmed; };
+  return has_devices_ && servers_.at(asker).reaches_devices &&
+         std::ranges::all_of(servers_.at(asker).behaviours, works);
+}
+
+bool FenceRoom::switch_answers(NodeIndex asker) const {
+  const Server& partner = servers_.at(1 - asker);
+  const bool has_outlets = options_.wiring == Wiring::two_outlets || options_.wiring == Wiring::bmc_then_outlets;
+  const bool bmc_is_fed = partner.mains && (partner.outlets[0] || partner.outlets[1]);
+  if (!reaches_devices(asker)) return false;
+  return !reads_power_ || (has_outlets && !partner.first_outlet_in_repair) ||
+         (options_.wiring != Wiring::two_outlets && bmc_is_fed);
+}
+
+bool FenceRoom::reads_off(NodeIndex asker) const {
+  const Server& partner = servers_.at(1 - asker);
+  const bool fed = partner.outlets[0] || partner.outlets[1];
+  if (!fed) return options_.wiring == Wiring::two_outlets || options_.wiring == Wiring::bmc_then_outlets;
+  return options_.wiring != Wiring::two_outlets && partner.mains && !world_.powered(1 - asker);
+}
+
+bool FenceRoom::disks_answer(NodeIndex asker) const {
+  const auto works = [](FenceBehaviour behaviour) { return behaviour == FenceBehaviour::confirmed; };
+  return has_devices_ && options_.wiring == Wiring::bmc_then_disks && world_.reserved_disks().reached(asker) &&
+         std::ranges::all_of(servers_.at(asker).behaviours, works);
 }
 
 }  // namespace hapair::world

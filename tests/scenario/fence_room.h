@@ -49,7 +49,7 @@ class FenceRoom {
     std::function<void(NodeIndex, const agent::Event&)> step;
     std::function<void(NodeIndex)> take_in_heartbeats;
     std::function<void(NodeIndex, bool given)> poison;
-    std::function<void(NodeIndex)> on_fence;
+    std::function<void(NodeIndex, bool switches)> on_fence;
     std::function<void(NodeIndex)> switch_on;
     std::function<void(NodeIndex)> switch_off;
   };
@@ -81,8 +81,11 @@ class FenceRoom {
   void on_boot(NodeIndex node);
   void repair();
 
-  // A round by `asker` would be confirmed.
-  [[nodiscard]] bool can_fence(NodeIndex asker, bool disks_count) const;
+  [[nodiscard]] bool reaches_devices(NodeIndex asker) const;
+  // Every power switch of one level answers and works, or reads off.
+  [[nodiscard]] bool switch_answers(NodeIndex asker) const;
+  [[nodiscard]] bool reads_off(NodeIndex asker) const;
+  [[nodiscard]] bool disks_answer(NodeIndex asker) const;
   [[nodiscard]] bool lied() const { return lied_; }
 
  private:

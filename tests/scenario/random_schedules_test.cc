@@ -65,7 +65,8 @@ TEST(CombinedSeeds, DrawEveryFeature) {
                                   "watchdog",
                                   "mailbox-disk",
                                   "network",
-                                  "partner=0.2.0"};
+                                  "partner=0.2.0",
+                                  "partner=0.4.0"};
   EXPECT_EQ(drawn, all);
 }
 

@@ -1,6 +1,7 @@
 #include "tests/scenario/replicated_disk.h"
 
 #include <fmt/core.h>
+#include <algorithm>
 #include <utility>
 #include "tests/scenario/world.h"
 
@@ -161,7 +162,8 @@ void ReplicatedDisk::on_power_off(NodeIndex node) {
 std::optional<bool> ReplicatedDisk::promote(NodeIndex node) {
   Copy& copy = copies_.at(node);
   if (copy.primary) return true;
-  if (!current(node) || std::exchange(copy.promotion_refused, false) || (connected() && copies_.at(1 - node).primary))
+  const bool usable = current(node) || (copy.disk == Disk::consistent && copy.session == 0);
+  if (!usable || std::exchange(copy.promotion_refused, false) || (connected() && copies_.at(1 - node).primary))
     return false;
   if (copy.session != 0 && !connected()) return std::nullopt;
   if (copy.session == 0 && !copy.peer_outdated) {
@@ -200,9 +202,12 @@ void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
   if (answer.answer == agent::HoldAnswer::refused) return;
   const Copy& peer = copies_.at(1 - node);
   const agent::Engine* partner = world_.engine(1 - node);
-  // A hapaird that is not running, or runs late, finds its lease expired before it acts.
-  const bool expired = world_.engine(node)->config().has_witness() &&
-                       (partner == nullptr || !world_.sound(1 - node) || !partner->pool_report(pool_).copy_eligible);
+  // A hapaird that is not running, or runs late, finds its lease expired before it acts. One that is bound by its node
+  // lease asks the witness before it writes, which check_data() verifies.
+  const bool bound = world_.disk(1 - node) && world_.disk(1 - node)->pair.bound;
+  const bool expired =
+      world_.engine(node)->config().has_witness() &&
+      (bound || partner == nullptr || !world_.sound(1 - node) || !partner->pool_report(pool_).copy_eligible);
   if (((current(1 - node) && !expired) || (peer.disk == Disk::consistent && peer.peer_outdated)) &&
       !world_.fence_lied()) {
     world_.violation(fmt::format("{} writes to {} alone, although its partner's copy can be served\n{}",
@@ -243,6 +248,7 @@ void ReplicatedDisk::discard(NodeIndex node) {
 // DRBD records a partner's failed disk only after hapaird has dropped the link of a served pool. If the good copy's
 // node goes down before that, only an operator knows which copy is good.
 void ReplicatedDisk::repair() {
+  resync_time_ = std::min<Duration>(resync_time_, seconds(8));
   link_up_ = true;
   for (const NodeIndex node : {0UL, 1UL}) {
     Copy& other = copies_.at(1 - node);

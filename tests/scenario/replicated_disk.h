@@ -41,6 +41,10 @@ class ReplicatedDisk {
   [[nodiscard]] agent::CopySeen seen(NodeIndex node) const;
   [[nodiscard]] bool blocks_io(NodeIndex node) const;
   [[nodiscard]] bool current(NodeIndex node) const { return copies_.at(node).disk == Disk::up_to_date; }
+  // The copy is usable, and has every acknowledged write.
+  [[nodiscard]] bool complete(NodeIndex node) const {
+    return copies_.at(node).disk >= Disk::consistent && copies_.at(node).data == acknowledged_;
+  }
   [[nodiscard]] bool sole(NodeIndex node) const;
   [[nodiscard]] bool in_sync() const;
   [[nodiscard]] bool link_up() const { return link_up_; }

@@ -31,6 +31,9 @@ class ReservedDisks {
 
   [[nodiscard]] agent::SignsRead read_signs(NodeIndex node) const;
   [[nodiscard]] bool reached(NodeIndex node) const { return reached_.at(node); }
+  [[nodiscard]] bool signs_work() const {
+    return counters_move_ && reached_[0] && reached_[1] && sign_times_ == std::array<Duration, 2>{};
+  }
   [[nodiscard]] Duration sign_time(NodeIndex node) const { return sign_times_.at(node); }
   [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
   // The partner has taken a disk that this node has on record.

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "tests/scenario/advice.h"
+#include "tests/scenario/service_demand.h"
 
 namespace hapair::world {
 namespace {
@@ -17,8 +18,8 @@ using agent::OperatorCommand;
 constexpr Duration kUntilSteady = seconds(15);
 // Where what is steady at first is not any more, and every beat of hours would be simulated.
 constexpr Duration kPieceOfQuiet = seconds(300);
-// Covers the slowest monitor, its restarts, and the pauses of retries and fencing.
-constexpr Duration kServiceBound = seconds(300);
+// An excuse is counted if the pool is still not served after this time, which is longer than any lease.
+constexpr Duration kExcusedAfter = seconds(75);
 // Nothing was told for so long: what waits then waits for an operator.
 constexpr int kStillRounds = 6;
 
@@ -59,10 +60,11 @@ void Schedule::run() {
     }
     act.run(world_);
     advance(act.wait);
+    if (act.demands_service) demand_service();
   }
   // Not for every seed, because an operator's commands hide what the nodes do once all is repaired.
   if (world_.violations().empty() && plan_.seed % 3 == 0) {
-    demand_service();
+    demand_service(!plan_.features.empty());
     follow_advice();
   }
   if (world_.violations().empty()) heal_gently();
@@ -99,33 +101,10 @@ void Schedule::end_orders(NodeIndex node) {
   }
 }
 
-// The liveness check. Nothing is repaired, and no explanation counts.
-void Schedule::demand_service() {
-  const auto neglected = [this]() -> std::optional<std::string> {
-    for (agent::PoolIndex pool = 0; pool < world_.pools(); ++pool) {
-      for (NodeIndex n = 0; n < World::kNodes; ++n) {
-        if (world_.has_any(n, pool) && world_.could_stop(n, pool))
-          return fmt::format("{} could stop {}", world_.name(n), world_.plan(pool).name.view());
-      }
-      for (NodeIndex n = 0; n < World::kNodes && !world_.in_service(pool); ++n) {
-        if (world_.could_serve(n, pool))
-          return fmt::format("{} could safely serve {}", world_.name(n), world_.plan(pool).name.view());
-      }
-    }
-    return std::nullopt;
-  };
+void Schedule::demand_service(bool counts_excuses) {
   say("the faults stay");
-  // Recovery takes several steps, so only a whole second counts.
-  int good_looks = 0;
-  std::string last;
-  for (const Instant end = world_.now() + kServiceBound; world_.now() < end; advance(milliseconds(250))) {
-    const std::optional<std::string> found = neglected();
-    good_looks = found ? 0 : good_looks + 1;
-    if (good_looks > 4 || !world_.violations().empty()) return;
-    if (found) last = *found;
-  }
-  world_.violation(fmt::format("nothing was done for {:.0f} s although {}\n{}", ms_of(kServiceBound) / 1000, last,
-                               world_.describe()));
+  const std::vector<Excuse> excuses = world::demand_service(world_, counts_excuses ? kExcusedAfter : Duration{});
+  if (counts_excuses) excuses_.insert(excuses.begin(), excuses.end());
 }
 
 // Everything works again, nobody was switched off: what is not served then, an operator must have been told of.

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,8 @@ struct Act {
   std::string kind;  // "crash", "fail-resource start"
   std::string text;  // "crash a"
   std::function<void(World&)> run{};
-  Duration wait{};  // after it; of quiet: how long
+  Duration wait{};               // after it; of quiet: how long
+  bool demands_service = false;  // before the next act
 };
 std::string_view text_of(Act::Sort sort);
 
@@ -53,6 +55,8 @@ void add_signs(Plan& plan, std::uint64_t seed);
 // Likewise: all features together. Every seed from kFirstCombinedSeed on is of this kind.
 inline constexpr std::uint64_t kFirstCombinedSeed = 1'000'000'000'000;
 void add_combination(Plan& plan, std::uint64_t seed);
+// Replaces the events of some combinations by a long repair: one node stays dead while the other has troubles.
+void add_long_repair(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.
@@ -70,13 +74,15 @@ class Schedule {
   [[nodiscard]] const std::string& story() const { return story_; }
   World& world() { return world_; }
   [[nodiscard]] const Plan& plan() const { return plan_; }
+  // Why pools stayed down while the faults lasted.
+  [[nodiscard]] const std::set<Excuse>& excuses() const { return excuses_; }
   [[nodiscard]] std::size_t acts_begun() const { return begun_; }
 
  private:
   void say(const std::string& what);
   // To the end of that time, or to the first violation.
   void advance(Duration time);
-  void demand_service();
+  void demand_service(bool counts_excuses = false);
   void heal_gently();
   void follow_advice();
   void stay_quiet(Duration time);
@@ -89,6 +95,7 @@ class Schedule {
   std::string story_;
   std::function<void(const std::string&)> told_;
   std::size_t begun_ = 0;
+  std::set<Excuse> excuses_;
 };
 
 }  // namespace hapair::world

@@ -107,6 +107,21 @@ constexpr CombinedEvent kCombinedEvents[] = {
        t.world.advance(milliseconds(500));
        t.world.start_agent(t.node);
      }},
+    {kFault, "restart-ccm", 1,
+     [](Target t) {
+       t.world.kill_ccm(t.node);
+       t.world.advance(milliseconds(500));
+       t.world.start_ccm(t.node);
+     }},
+    {kFault, "split while hapaird is down", 1,
+     [](Target t) {
+       t.world.kill_agent(t.node);
+       t.world.advance(seconds(1));
+       t.set_every_link(false);
+       t.world.advance(seconds(t.pool == 0 ? 25 : 3));
+       t.world.start_agent(t.node);
+     }},
+    {kFault, "deaf", 1, [](Target t) { t.world.set_deaf(t.node, true); }},
     {kFault, "cut-replication", 3, [](Target t) { t.set_replication(false); }},
     {kFault, "cut", 1, [](Target t) { t.world.set_link(false); }},
     {kFault, "cut-every-link", 4, [](Target t) { t.set_every_link(false); }},
@@ -148,6 +163,15 @@ constexpr CombinedEvent kCombinedEvents[] = {
     {kCommand, "shutdown", 1, [](Target t) { t.world.shut_down(t.node, false); }},
     {kCommand, "switch-off", 2, [](Target t) { t.world.switch_off_by_hand(t.node); }},
     {kCommand, "takeover", 1, [](Target t) { t.order(Kind::takeover); }},
+    {kCommand, "takeover --force", 1,
+     [](Target t) { t.world.command(t.node, {.pools = {t.pool}, .force = true, .by = "root"}); }},
+    {kCommand, "confirm-down", 1,
+     [](Target t) {
+       if (t.world.powered(1 - t.node)) return;
+       t.world.command(t.node, {.kind = Kind::confirm_down, .by = "root", .partner = t.world.name(1 - t.node)});
+     }},
+    {kCommand, "standby on", 1, [](Target t) { t.order(Kind::standby_on); }},
+    {kCommand, "standby off", 1, [](Target t) { t.order(Kind::standby_off); }},
     {kCommand, "giveback", 1, [](Target t) { t.order(Kind::giveback); }},
     {kCommand, "pool move", 1, [](Target t) { t.order(Kind::move_pool); }},
     {kCommand, "pool stop", 2, [](Target t) { t.order(Kind::stop_pool); }},
@@ -173,7 +197,9 @@ void add_combination(Plan& plan, std::uint64_t seed) {
   plan.options.seed = seed;
   plan.options.room.power_drop = milliseconds(pick(2) == 0 ? 0 : 1 + pick(4000));
   plan.options.room.firmware = seconds(pick(4) == 0 ? 10 + pick(60) : 0);
-  const Duration resync = milliseconds(pick(2) == 0 ? 100 + pick(900) : 1000 + pick(7000));
+  if (pick(8) == 0) plan.options.room.power_drop = milliseconds(4000 + pick(12'000));
+  Duration resync = milliseconds(pick(2) == 0 ? 100 + pick(900) : 1000 + pick(7000));
+  if (pick(8) == 0) resync = seconds(3600);
   plan.acts = {{kRepair, "boot", fmt::format("boot both; a resynchronization takes {:.0f} ms", ms_of(resync)),
                 [resync](World& world) {
                   for (ReplicatedDisk& disk : world.replicated_disks()) disk.set_resync_time(resync);

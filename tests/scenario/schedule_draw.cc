@@ -555,6 +555,7 @@ Plan draw_plan(std::uint64_t seed) {
   add_room(plan, seed);
   add_signs(plan, seed);
   add_combination(plan, seed);
+  add_long_repair(plan, seed);
   return plan;
 }
 

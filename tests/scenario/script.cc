@@ -1,5 +1,6 @@
 #include "tests/scenario/script.h"
 #include "tests/scenario/script_operations.h"
+#include "tests/scenario/service_demand.h"
 
 #include <fmt/core.h>
 
@@ -363,6 +364,7 @@ void Script::reset_intervals() {
   options.reserved_pools[0] = reserves_first_pool_;
   options.reserved_pools[1] = reserves_second_pool_;
   options.without_signs = without_signs_;
+  options.earlier_leases = earlier_leases_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
   world_ = std::make_unique<World>(options);
@@ -410,6 +412,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       policy_.hand_over_at_shutdown = words[2] == "on";
     } else if (words[1] == "fence-devices") {
       policy_.fences = words[2] != "none";
+    } else if (words[1] == "power-queries") {
+      set_times_.emplace_back([on = words[2] == "on"](agent::EnginePolicy& policy) { policy.queries_power = on; });
     } else if (words[1] == "watchdog") {
       watchdog_ = words[2] == "on";
     } else if (words[1] == "on-stop-failure") {
@@ -476,13 +480,36 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     reset_intervals();
     return {};
   }
-  if (what == "reserve-only-pool-a") {  // before the first boot
-    reserves_first_pool_ = true;
+  if (what == "reserve-only-pool-a" || what == "with-two-copies" || what == "partner-runs-0.4") {
+    // Before the first boot.
+    reserves_first_pool_ |= what == "reserve-only-pool-a";
+    earlier_leases_ |= what == "partner-runs-0.4";
+    if (what == "with-two-copies") replicated_pools_ = 2;
     reset_intervals();
     return {};
   }
   if (what == "cut-replication" || what == "heal-replication") {
-    world_->replicated_disks().at(0).set_link(what == "heal-replication");
+    for (ReplicatedDisk& disk : world_->replicated_disks()) disk.set_link(what == "heal-replication");
+    return {};
+  }
+  if (what == "resync-time") {
+    // resync-time pool-a 30m
+    const auto pool = pool_of(*world_, words.size() == 3 ? words[1] : "");
+    const auto time = duration_of(words.back());
+    if (!pool || !time || *pool >= replicated_pools_) return std::unexpected("resync-time POOL TIME");
+    world_->replicated_disks()[*pool].set_resync_time(*time);
+    return {};
+  }
+  if (what == "mailbox-replaced") {
+    world_->replace_mailbox();
+    return {};
+  }
+  if (what == "demand-service") {
+    // Lets time pass until the judge is content, and prints its excuses.
+    const std::vector<Excuse> excuses = demand_service(*world_, seconds(120));
+    collect(log);
+    for (const Excuse excuse : excuses)
+      log.push_back(fmt::format("  excused: {}", kExcuseNames.at(static_cast<std::size_t>(excuse))));
     return {};
   }
   if (what == "with-network") {

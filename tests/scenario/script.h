@@ -39,6 +39,7 @@ class Script {
   std::size_t replicated_pools_ = 0;
   bool reserves_first_pool_ = false;
   bool reserves_second_pool_ = false;
+  bool earlier_leases_ = false;
   bool corosync_ = false;
   Duration device_slack_{};
   std::size_t mailbox_disks_ = 0;

@@ -84,6 +84,7 @@ World::World(const WorldOptions& options)
   for (agent::PoolIndex index = 0; index < options_.replicated_pools; ++index) {
     replicated_disks_.emplace_back(*this, index);
     plans_[index].replicated = true;
+    plans_[index].resources[3].role = agent::ResourceRole::address;
     // As shipped, because an action may have to wait for a fence.
     for (agent::ResourcePlan& each : plans_[index].resources) {
       each.start_timeout = each.stop_timeout = seconds(60);
@@ -109,6 +110,7 @@ World::World(const WorldOptions& options)
   checkers_.push_back(tolerance_checker());
   checkers_.push_back(operations_checker());
   checkers_.push_back(survivor_checker());
+  checkers_.push_back(returning_partner_checker());
   if (options_.pacemaker) {
     pacemaker_.emplace(*this, options_.seed);
     schedule(PacemakerModel::kTurn, Scope::world, 0, [this] { pacemaker_turn(); });
@@ -175,6 +177,9 @@ void World::run_next() {
 }
 
 void World::check() {
+  note_history();
+  if (!(taken_blindly_ || taken_alone_) || !in_touch() || !settled()) unsettled_at_ = now_;
+  if (now_ - unsettled_at_ >= seconds(1)) taken_blindly_ = taken_alone_ = false;
   for (const auto& checker : checkers_) checker->after_event(*this);
 }
 
@@ -209,7 +214,8 @@ void World::boot_kernel(NodeIndex index, ccm::BootPhase phase) {
   node.powered = true;
   ++node.power_life;
   ++node.boots;
-  node.saved_split.reset();
+  node.memory = {};
+  node.booted_at = now_;
   node.boot_id = BootId{};
   if (options_.seed != 0 && node.boots > 1) {
     node.wall_error = std::chrono::seconds(std::uniform_int_distribution<int>(-10'000, 10'000)(random_));
@@ -226,6 +232,7 @@ void World::boot(NodeIndex index, bool with_agent) {
   if (node.powered) return;
   node.off_by_hand_at.reset();
   room_.on_boot(index);
+  history_.on_boot(index);
   if (node.boots == 0 || firmware_ == Duration{}) return start_system(index, with_agent);
   node.powered = node.in_firmware = true;
   schedule(firmware_, Scope::node, index, [this, index, with_agent] { start_system(index, with_agent); });
@@ -281,7 +288,8 @@ void World::power_off(NodeIndex index) {
   node.fed_until.reset();
   node.watchdog_runs = node.starved = node.in_firmware = node.shutdown_hangs = false;
   node.held_disks = {};
-  node.turns_in_sync = {};
+  node.copy_rebooted.fill(true);
+  history_.on_power_off(index);
   node.copy_agreed = {};
   reserved_disks_.on_power_off(index);
   for (ReplicatedDisk& disk : replicated_disks_) disk.on_power_off(index);
@@ -394,7 +402,7 @@ std::vector<std::uint64_t> World::rows_taken() const {
 
 void World::start_agent(NodeIndex index) {
   Node& node = nodes_[index];
-  if (!node.powered || node.paused || node.agent || node.goes_down || node.in_firmware) return;
+  if (!node.powered || node.paused || node.agent || node.goes_down || node.in_firmware || panicked(index)) return;
   if (options_.write_survives && node.write_ends && now_ <= *node.write_ends) {
     schedule(*node.write_ends - now_ + std::chrono::microseconds(1), Scope::node, index,
              [this, index] { start_agent(index); });
@@ -429,7 +437,7 @@ void World::start_agent(NodeIndex index) {
   if (options_.mailbox_disks > 0) node.agent->mailbox = mailbox_of(index, config_life);
   agent::Started started;
   started.boot_id = node.boot_id;
-  started.split = node.saved_split;
+  started.memory = node.memory;
   if (node.record_corrupt) {
     started.record_problem = "state: the checksum does not match";
   } else {
@@ -564,6 +572,8 @@ void World::kill_resource(NodeIndex node, ResourceId id) {
 
 void World::corrupt_record(NodeIndex node) {
   nodes_[node].record_corrupt = true;
+  history_.on_record_lost();
+  history_.on_overruled(node);
   fault();
 }
 

@@ -32,6 +32,8 @@
 #include "tests/scenario/checker.h"
 #include "tests/scenario/configuration.h"
 #include "tests/scenario/fence_room.h"
+#include "tests/scenario/history.h"
+#include "tests/scenario/judge.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
 #include "tests/scenario/replicated_disk.h"
@@ -84,6 +86,7 @@ struct WorldOptions {
   std::array<Duration, 2> fence_delays{};  // delay_ms on each node
   RoomOptions room{};
   std::optional<NodeIndex> without_signs{};  // it runs an earlier release
+  bool earlier_leases = false;               // a node runs 0.4.0, so neither reads the other's status extension
   bool frozen_counters = false;              // of the reserved disks
   std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
   std::array<bool, 2> reserved_pools{};  // if none is, all are with Wiring::bmc_then_disks; the first resource reserves
@@ -206,6 +209,8 @@ class World {
   // The mailbox disk for that node, or for both.
   void set_mailbox(NodeIndex node, std::size_t disk, bool works);
   void set_mailbox_disk(std::size_t disk, bool works);
+  // Blank disks take their place. A hapaird notices that when it restarts.
+  void replace_mailbox();
   // So many of the writes by which ownership is decided are torn, or come to pass when they were given up long ago.
   void set_bad_writes(int per_cent);
   // Corosync (world_quorum.cc): its rings are cut or whole; of one node, it runs or not, and its quorum device is
@@ -258,6 +263,8 @@ class World {
   [[nodiscard]] std::optional<agent::ResourceAction> under_way(NodeIndex node, agent::ResourceId resource) const;
   [[nodiscard]] bool has_any(NodeIndex node, agent::PoolIndex pool) const;  // of its resources, as they really are
   [[nodiscard]] bool has_all(NodeIndex node, agent::PoolIndex pool) const;
+  // Its copy holds every write, and no client can reach it.
+  [[nodiscard]] bool suspended(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool writes_to(NodeIndex node, DiskIndex disk) const;
   [[nodiscard]] bool served_once(agent::PoolIndex pool) const;
   // Both agents run and agree who serves what, and nothing is on the way.
@@ -269,9 +276,14 @@ class World {
   [[nodiscard]] std::uint64_t engine_steps(NodeIndex node) const { return nodes_[node].engine_steps; }
   void fault() { fault_injected_ = true; }
   [[nodiscard]] bool fault_injected() const { return fault_injected_; }
+  // During Checker::on_fence: the step does more than take reserved disks.
+  [[nodiscard]] bool fence_switches() const { return fence_switches_; }
   [[nodiscard]] bool fence_lied() const { return fence_lied_ || room_.lied(); }
   // An operator had a pool taken by a node that had not seen its partner: it cannot know the partner's epoch.
+  // This ends when the nodes have agreed on the owners again.
   [[nodiscard]] bool taken_blindly() const { return taken_blindly_; }
+  // Likewise, but without an operator.
+  [[nodiscard]] bool taken_alone() const { return taken_alone_; }
   // Its partner's order is obeyed and answered, as its CCM has it.
   [[nodiscard]] bool poison_obeyed(NodeIndex node) const;
   // When its CCM took its partner's order, as its agent knows.
@@ -292,8 +304,9 @@ class World {
   [[nodiscard]] bool sound(NodeIndex node) const;
   // Both are sound, and the beats of the one reach the other, over the rail or a network.
   [[nodiscard]] bool in_touch() const;
-  // With every fault left as it is, that node could safely serve the pool, and no operator forbids it.
-  [[nodiscard]] bool could_serve(NodeIndex node, agent::PoolIndex pool) const;
+  // The facts for the judge. Empty if the node itself cannot serve the pool, or an operator forbids that.
+  [[nodiscard]] std::optional<Situation> situation(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] const History& history() const { return history_; }
   // Some node could, if an operator told it to.
   [[nodiscard]] bool operator_could_serve(agent::PoolIndex pool) const;
   // An operator has stopped the pool, and nothing keeps that node from obeying.
@@ -368,6 +381,7 @@ class World {
     // Since when every check has shown quorum without the partner, with the same `checked_standing`.
     std::optional<Instant> checked_alone_since;
     std::uint64_t checked_standing = 0;
+    std::optional<Instant> waited_at;
   };
   // Of a CCM at one disk.
   struct DiskBeats {
@@ -382,6 +396,7 @@ class World {
     agent::AgentBeat agent;
     ccm::AgentBlockLayout block{};
     std::string channel;
+    ccm::AgentExtensionLayout extension{};
   };
   struct Seen {  // in the CCM's ring
     heartbeat::Observation observation;
@@ -407,9 +422,9 @@ class World {
     std::optional<heartbeat::Sighting> told_sighting;
     std::optional<Instant> wakeup;
     std::optional<ccm::AgentBlockLayout> block;
+    ccm::AgentExtensionLayout extension{};
     std::optional<ccm::BootPhase> phase;
     bool leaves = false;
-    bool saw_partner = false;  // since it started or was poisoned
     Instant disk_free_at;
     LeapClock clock;
     LookNotes looks;
@@ -442,6 +457,8 @@ class World {
     bool storage_stands = false;
     bool storage_hangs = false;
     std::optional<ccm::AgentBlockLayout> block;
+    ccm::AgentExtensionLayout extension{};
+    std::optional<Instant> acknowledged_at;
     Incarnation session;  // of the partner's CCM that has proved itself; 0: none
     Incarnation met;
     int met_reads = 0;
@@ -477,6 +494,7 @@ class World {
     std::uint64_t power_losses = 0;
     std::uint64_t agent_life = 0;
     std::uint64_t boots = 0;
+    Instant booted_at;
     BootId boot_id;
     ccm::BootPhase phase = ccm::BootPhase::unknown;
     Instant phase_since;
@@ -488,15 +506,17 @@ class World {
     std::optional<agent::DurableState> relied_on;  // what was last read from the disk, or reported as being on it
     std::optional<Instant> write_ends;             // of the last write that an agent began
     bool record_corrupt = false;
-    std::optional<agent::SplitTerms> saved_split;
+    agent::BootMemory memory;
     bool record_reset = false;
+    bool round_is_new = false;  // it has done nothing destructive yet
     bool disk_fails = false;
     bool disk_read_only = false;
     bool carrier = true;
     bool agents_lie = false;
     std::array<bool, kSpareDisk + 1> held_disks{};
     std::optional<agent::DurableState> backup;
-    std::array<int, kAllPools> turns_in_sync{};  // of this boot, in which the partner could report that
+    std::array<int, kAllPools> turns_in_sync{};   // in which the partner could report that
+    std::array<bool, kAllPools> copy_rebooted{};  // since then
     std::array<agent::StoreAgreement, kAllPools> copy_agreed{};
     std::array<bool, kAllPools> balloted_alone{};  // since the copies were last in sync
     std::optional<Instant> off_by_hand_at;
@@ -550,11 +570,13 @@ class World {
   Duration stall();
   void take_notice(NodeIndex node, const Notice& notice);
   void look_whether_heard(NodeIndex node);
-  void hand_on(NodeIndex node, const ccm::AgentBlockLayout& block, const BootId& boot_id, const std::string& channel);
+  void hand_on(NodeIndex node, const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension,
+               const BootId& boot_id, const std::string& channel);
 
   // world_node.cc, again
   Duration lateness();
   bool answer_is_late(Ccm& own);
+  [[nodiscard]] bool heartbeats_pass() const;
   void sample_self(NodeIndex node);
   void register_agent(NodeIndex node);
   void step(NodeIndex node, const agent::Event& event);
@@ -584,9 +606,13 @@ class World {
   [[nodiscard]] bool fit(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool barred(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool cooperates(NodeIndex node) const;
-  [[nodiscard]] bool can_fence(NodeIndex node, agent::PoolIndex for_pool) const;
+  [[nodiscard]] bool stop_is_blocked() const;
+  [[nodiscard]] bool reaches_arbiter(NodeIndex node) const;
+  [[nodiscard]] bool fences_used_up(NodeIndex node) const;
+  [[nodiscard]] bool reset_would_free(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] PartnerCondition condition_of(NodeIndex node) const;
+  void note_history();
   [[nodiscard]] bool can_stop(NodeIndex node, agent::PoolIndex pool) const;
-  [[nodiscard]] bool holds(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;
 
   // world_signs.cc
@@ -604,8 +630,7 @@ class World {
   // Calls `done` once the copy lets the action end, or at `deadline`.
   void wait_for_copy(NodeIndex node, const agent::RunResource& action, Instant deadline,
                      const std::function<void(bool hung)>& done);
-  [[nodiscard]] bool copy_allows(NodeIndex node, agent::PoolIndex pool) const;
-  [[nodiscard]] bool copy_known_current(NodeIndex node, agent::PoolIndex pool) const;
+  void describe_copies(NodeIndex node, agent::PoolIndex pool, Situation& situation) const;
   [[nodiscard]] bool can_reserve(NodeIndex index, agent::PoolIndex pool) const;
 
   // world_fence.cc
@@ -686,6 +711,8 @@ class World {
   std::array<Node, kNodes> nodes_;
   FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
   ReservedDisks reserved_disks_;
+  History history_;
+  std::uint8_t mailbox_area_ = 7;
   std::vector<ReplicatedDisk> replicated_disks_;
   bool mailbox_slow_ = false;
   Duration firmware_ = options_.room.firmware;
@@ -702,7 +729,10 @@ class World {
   bool network_up_ = true;
   bool fault_injected_ = false;
   bool fence_lied_ = false;
+  bool fence_switches_ = false;
   bool taken_blindly_ = false;
+  bool taken_alone_ = false;
+  Instant unsettled_at_;
   std::uint64_t next_incarnation_ = 1;
   std::uint64_t next_life_ = 1;
   std::uint64_t next_poison_ = 1;

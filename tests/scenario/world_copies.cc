@@ -29,8 +29,12 @@ void World::tell_copies(NodeIndex node) {
   for (agent::PoolIndex pool = 0; pool < replicated_disks_.size(); ++pool) {
     int& turns = nodes_[node].turns_in_sync.at(pool);
     if (replicated_disks_[pool].in_sync() && in_touch() && rail_works()) ++turns;
+    if (replicated_disks_[pool].current(node) && !replicated_disks_[pool].in_sync() &&
+        nodes_[node].copy_rebooted.at(pool))
+      turns = 0;
+    if (turns > 0 && replicated_disks_[pool].in_sync() && in_touch()) nodes_[node].copy_rebooted.at(pool) = false;
     if (turns > 0 && replicated_disks_[pool].in_sync() && in_touch()) nodes_[node].balloted_alone.at(pool) = false;
-    if (!replicated_disks_[pool].current(node) || replicated_disks_[pool].sole(1 - node)) turns = 0;
+    if (!replicated_disks_[pool].complete(node) || replicated_disks_[pool].sole(1 - node)) turns = 0;
   }
   Agent* own = nodes_[node].agent.get();
   for (agent::PoolIndex pool = 0; own != nullptr && pool < replicated_disks_.size(); ++pool) {
@@ -84,28 +88,32 @@ void World::wait_for_copy(NodeIndex node, const agent::RunResource& action, Inst
   });
 }
 
-// Without the partner's report, the end of a resynchronization is not certain.
-bool World::copy_known_current(NodeIndex node, agent::PoolIndex pool) const {
-  const ReplicatedDisk& disk = replicated_disks_[pool];
-  // The partner may have written alone if this node cannot read the witness, or if that shows a ballot of the partner.
-  const bool doubted = options_.policy.lease_arbiter == agent::LeaseArbiter::mailbox && !disk.in_sync() &&
-                       !disk.sole(node) && engine(node) != nullptr && !engine(node)->pool_report(pool).copy_eligible;
-  if (doubted && (!disk_answers(node, 0) || nodes_[1 - node].balloted_alone.at(pool))) return false;
-  return disk.current(node) && (disk.sole(node) || nodes_[node].turns_in_sync.at(pool) >= seconds(2) / kCopyTurn);
+bool World::suspended(NodeIndex node, agent::PoolIndex pool) const {
+  if (pool >= replicated_disks_.size() || !replicated_disks_[pool].blocks_io(node)) return false;
+  for (std::size_t i = 0; i < plans_[pool].resources.size(); ++i) {
+    if (plans_[pool].resources[i].role == agent::ResourceRole::address && real(node, {pool, i}) != RealState::stopped)
+      return false;
+  }
+  return true;
 }
 
-// Whether that node's copy may be written to, once hapair has done what it can. A sufficient condition.
-bool World::copy_allows(NodeIndex node, agent::PoolIndex pool) const {
-  if (pool >= replicated_disks_.size()) return true;
-  const ReplicatedDisk& disk = replicated_disks_[pool];
-  const NodeIndex other = 1 - node;
-  if (!disk.current(node)) return false;
-  if (disk.sole(node) || (cooperates(other) && rail_works())) return true;
-  if (!copy_known_current(node, pool)) return false;
-  if (disk.in_sync()) return true;
-  if (!powered(other) && engine(node)->pool_report(pool).witnessed && disk_answers(node, 0) && bad_writes_ == 0)
-    return true;
-  return (!powered(other) || paused(other)) && can_fence(node, pool) && carrier(node);
+void World::describe_copies(NodeIndex node, agent::PoolIndex pool, Situation& situation) const {
+  // Without the partner's report, the end of a resynchronization is not certain.
+  const auto confirmed = [&](agent::PoolIndex each) {
+    return nodes_[node].turns_in_sync.at(each) >= seconds(2) / kCopyTurn && !nodes_[1 - node].balloted_alone.at(each);
+  };
+  situation.arbiter_is_witness = options_.policy.lease_arbiter == agent::LeaseArbiter::mailbox;
+  for (agent::PoolIndex each = 0; each < replicated_disks_.size(); ++each) {
+    const ReplicatedDisk& disk = replicated_disks_[each];
+    const bool usable = disk.sole(node) || (disk.current(node) && confirmed(each));
+    situation.partner_may_have_only_copy |= !usable;
+    if (each != pool) continue;
+    situation.replicated = true;
+    situation.only_current_copy = disk.sole(node);
+    situation.copies_in_sync = disk.in_sync();
+    situation.copy_confirmed = confirmed(each);
+    situation.rebooted_since_sync = !disk.current(node);
+  }
 }
 
 }  // namespace hapair::world

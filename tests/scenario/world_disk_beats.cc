@@ -90,7 +90,8 @@ void World::take_disk_block(NodeIndex index, std::size_t disk, const ccm::DiskBl
     told.notice = Notice{reading,
                          {beat->news.agent_state, beat->news.agent_beat, beat->news.agent_life},
                          notice->agent,
-                         "mailbox disk " + std::to_string(disk + 1)};
+                         "mailbox disk " + std::to_string(disk + 1),
+                         notice->extension};
   }
   seen.push_back(std::move(told));
 }
@@ -106,7 +107,7 @@ void World::write_disk_beat(NodeIndex index, std::size_t disk) {
     news.agent_life = own.slot->life;
   }
   ccm::DiskBlock block;
-  ccm::encode_notice(block, beats.exchange.make(now_, news), own.page.agent, notice_key());
+  ccm::encode_notice(block, beats.exchange.make(now_, news), own.page.agent, notice_key(), own.page.extension);
   beats.under_way = true;
   const bool answers = disk_answers(index, disk);
   const Duration time = answers ? vary(kWriteTime) + stall() : kDeadline;
@@ -169,7 +170,7 @@ void World::take_notice(NodeIndex index, const Notice& notice) {
     own.channel = notice.channel;
   if (fate != agent::NoticeOutcome::handed_on) return;
   own.told_heard = own.blocks.agent_heard(now_, silent);
-  hand_on(index, notice.block, notice.reading.boot_id, notice.channel);
+  hand_on(index, notice.block, notice.extension, notice.reading.boot_id, notice.channel);
 }
 
 void World::look_whether_heard(NodeIndex index) {
@@ -179,11 +180,11 @@ void World::look_whether_heard(NodeIndex index) {
   if (std::exchange(own.told_heard, heard) != heard) step(index, agent::PartnerHeard{heard, own.channel});
 }
 
-void World::hand_on(NodeIndex index, const ccm::AgentBlockLayout& block, const BootId& boot_id,
-                    const std::string& channel) {
+void World::hand_on(NodeIndex index, const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension,
+                    const BootId& boot_id, const std::string& channel) {
   const bool notice = !channel.empty();
   for (const auto& checker : checkers_) checker->on_told(*this, index, block, notice);
-  step(index, agent::PartnerBlock{block, boot_id, channel, notice && nodes_[index].agent->told_heard});
+  step(index, agent::PartnerBlock{block, boot_id, channel, notice && nodes_[index].agent->told_heard, extension});
   for (agent::PoolIndex pool = 0; engine(index) != nullptr && pool < pools(); ++pool) {
     if (options_.reserves(pool) && engine(index)->pool_report(pool).state == agent::PoolState::elsewhere)
       reserved_disks_.forget(index, pool);

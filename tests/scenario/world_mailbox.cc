@@ -13,6 +13,7 @@ namespace {
 using agent::DiskRequest;
 using agent::SlotObservation;
 
+constexpr agent::PoolIndex kNodeSlot = kAllPools;
 constexpr Duration kRequestTime = milliseconds(2);
 constexpr Duration kDiskDeadline = milliseconds(400);
 constexpr int kLatestWriteMs = 3000;  // after its deadline
@@ -27,7 +28,7 @@ constexpr Duration kWatchdogBound = kWatchdogTime * 2 + seconds(1);
 std::unique_ptr<World::Mailbox> World::mailbox_of(NodeIndex index, std::uint64_t life) const {
   auto mailbox = std::make_unique<Mailbox>();
   const ccm::PairSide own = index == 0 ? ccm::PairSide::lower : ccm::PairSide::upper;
-  for (std::size_t pool = 0; pool < pools(); ++pool) {
+  for (std::size_t pool = 0; pool <= kNodeSlot; ++pool) {
     mailbox->ballots.emplace_back(agent::BallotSettings{
         .own = own, .disks = options_.mailbox_disks, .run_id = life, .wait_limit = kPatience, .backoff = kBackoff});
     mailbox->looks.emplace_back(options_.mailbox_disks, own);
@@ -36,7 +37,8 @@ std::unique_ptr<World::Mailbox> World::mailbox_of(NodeIndex index, std::uint64_t
 }
 
 void World::run_ballot(NodeIndex index, const agent::RunBallot& run) {
-  agent::OwnershipBallot& ballot = nodes_[index].agent->mailbox->ballots[run.pool];
+  const agent::PoolIndex slot = run.pool == engine(index)->config().node_slot() ? kNodeSlot : run.pool;
+  agent::OwnershipBallot& ballot = nodes_[index].agent->mailbox->ballots[slot];
   if (ballot.busy()) {
     violation(fmt::format("{} begins a ballot while one is out", name(index)));
     return;
@@ -45,7 +47,7 @@ void World::run_ballot(NodeIndex index, const agent::RunBallot& run) {
   if (proposal) proposal->jitter = random_();
   if (proposal && run.pool < replicated_disks_.size() && !replicated_disks_[run.pool].in_sync())
     nodes_[index].balloted_alone.at(run.pool) = true;
-  carry_ballot(index, run.pool, ballot.begin(now_, proposal));
+  carry_ballot(index, slot, ballot.begin(now_, proposal));
 }
 
 void World::carry_ballot(NodeIndex index, agent::PoolIndex pool, const agent::BallotOutput& out) {
@@ -61,8 +63,9 @@ void World::carry_ballot(NodeIndex index, agent::PoolIndex pool, const agent::Ba
     });
   }
   if (!out.outcome) return;
-  schedule(Duration{}, Scope::agent, index,
-           [this, index, pool, outcome = *out.outcome] { step(index, agent::BallotDone{pool, outcome}); });
+  schedule(Duration{}, Scope::agent, index, [this, index, pool, outcome = *out.outcome] {
+    step(index, agent::BallotDone{pool == kNodeSlot ? engine(index)->config().node_slot() : pool, outcome});
+  });
 }
 
 // Requests of one node at one disk come to pass one after the other, also those of an agent that was killed meanwhile:
@@ -175,7 +178,8 @@ void World::feed_watchdog(NodeIndex index) {
   Agent& own = *node.agent;
   own.areas.resize(options_.mailbox_disks);
   for (std::size_t disk = 0; disk < own.areas.size(); ++disk) {
-    if (disk_answers(index, disk) && !disk_stalls(index, disk)) own.areas[disk] = ccm::DiskAreaId{7};
+    if (disk_answers(index, disk) && !disk_stalls(index, disk) && !own.areas[disk])
+      own.areas[disk] = ccm::DiskAreaId{mailbox_area_};
   }
   const std::uint64_t of_corosync = own.knows_corosync ? agent::quorum_digest("the world's") : 0;
   const agent::LeasePreconditions ground{.watchdog = true,
@@ -213,6 +217,13 @@ void World::set_mailbox(NodeIndex node, std::size_t disk, bool works) {
   if (disk >= options_.mailbox_disks) return;
   nodes_[node].mailbox_lost.at(disk) = !works;
   if (!works) fault();
+}
+
+void World::replace_mailbox() {
+  for (MailboxDisk& disk : disks_) disk.slots = {};
+  ++mailbox_area_;
+  history_.on_record_lost();
+  fault();
 }
 
 void World::set_bad_writes(int per_cent) { bad_writes_ = per_cent; }

@@ -55,6 +55,7 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
   if (own.slot && own.slot->state == ccm::ClientState::registered && !node.agent_hung) {
     ++own.slot->beat;
     if (node.agent->block) own.block = node.agent->block;
+    if (node.agent->block) own.extension = node.agent->extension;
     if (own.block) {
       for (const auto& checker : checkers_) checker->on_shown(*this, index, *own.block);
     }
@@ -78,6 +79,8 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
   }
   static constexpr ccm::AgentBlockLayout kNoBlock{};
   own.page.agent = own.block ? *own.block : kNoBlock;
+  own.page.extension = own.extension;
+  if (heartbeats_pass()) own.acknowledged_at = now_;
 
   own.poison_answer = own.poison_taker.answer();
   publish_over_rails(index);  // before they answer the partner, which then reads this very beat
@@ -107,6 +110,16 @@ void World::ccm_tick(NodeIndex index, Incarnation incarnation) {
   own.latest = std::max(own.latest, late);
   schedule(kCcmPace + late, Scope::beat, index, [this, index, incarnation] { ccm_tick(index, incarnation); });
   arm_rails();
+}
+
+bool World::heartbeats_pass() const {
+  if (std::ranges::any_of(nodes_, [](const Node& node) { return !node.ccm || node.paused || node.wrong_key; }))
+    return false;
+  bool share_disk = false;
+  for (std::size_t disk = 0; options_.mailbox_beats && disk < options_.mailbox_disks; ++disk)
+    share_disk |= disk_answers(0, disk) && disk_answers(1, disk);
+  const bool both_ways = options_.network && network_up_ && !nodes_[0].deaf_since && !nodes_[1].deaf_since;
+  return both_ways || share_disk || rail_works();
 }
 
 void World::hand_over(NodeIndex index, Seen&& seen) {
@@ -257,11 +270,13 @@ void World::judge(NodeIndex index, heartbeat::Observation&& seen, Instant posted
     own.told_sighting = sighting;
     step(index, agent::PartnerSeen{own.clock.world_time(*sighting)});
   }
-  if (assessment) step(index, agent::PartnerAssessed{own.clock.world_time(*assessment)});
+  if (assessment)
+    step(index, agent::PartnerAssessed{own.clock.world_time(*assessment),
+                                       nodes_[index].ccm ? nodes_[index].ccm->acknowledged_at : std::nullopt});
   if (!sealed) return;
   const ccm::StatusView& page = *seen.page;
   const agent::BlockReading reading{page.incarnation, page.ccm_beat, page.boot_id, posted, when};
-  if (own.blocks.take_page(reading, page.agent)) hand_on(index, page.agent, page.boot_id, {});
+  if (own.blocks.take_page(reading, page.agent)) hand_on(index, page.agent, page.extension, page.boot_id, {});
 }
 
 void World::register_agent(NodeIndex index) {
@@ -276,6 +291,7 @@ void World::register_agent(NodeIndex index) {
   slot.state = ccm::ClientState::registered;
   node.ccm->slot = slot;
   node.ccm->block = node.agent->block;
+  node.ccm->extension = node.agent->extension;
   if (node.agent->phase) set_phase(index, *node.agent->phase);
   step(index, agent::OwnPhase{node.phase});
 }
@@ -287,8 +303,7 @@ void World::step(NodeIndex index, const agent::Event& event) {
   node.agent->engine.set_wall_clock(now_, wall(index));
   carry_out(index, node.agent->engine.step(now_, event));
   if (std::holds_alternative<agent::PartnerAssessed>(event)) room_.on_partner_changed(index);
-  if (std::holds_alternative<agent::Poisoned>(event)) node.agent->saw_partner = false;
-  node.agent->saw_partner |= node.agent->engine.partner().has_value();
+  if (std::holds_alternative<agent::Poisoned>(event)) history_.on_overruled(index);
   const auto due = node.agent->engine.next_wakeup();
   if (tick && due && *due <= now_) {
     violation(fmt::format("{}: the engine asks to be woken at a time that has passed: a busy loop", name(index)));
@@ -323,7 +338,7 @@ void World::leave_if_done(NodeIndex index) {
 void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   Node& node = nodes_[index];
   for (agent::Record& record : output.records) {
-    taken_blindly_ |= record.kind == "taken-alone";  // it cannot know its partner's epoch either
+    taken_alone_ |= record.kind == "taken-alone";
     verify_quorum_wait(index, record);
     told_.push_back({index, std::move(record)});
   }
@@ -341,6 +356,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       if (resource.busy == ResourceAction::start) schedule(hurry->within, Scope::node, index, resource.cut_short);
     } else if (const auto* round = std::get_if<agent::StartFence>(&command)) {
       for (const auto& checker : checkers_) checker->on_round(*this, index);
+      node.round_is_new = true;
       room_.start_round(index, *round);
     } else if (std::holds_alternative<agent::AbandonFence>(command)) {
       room_.abandon_round(index);
@@ -375,8 +391,8 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
     } else if (const auto* phase = std::get_if<agent::SetPhase>(&command)) {
       node.agent->phase = phase->phase;
       if (node.ccm && node.ccm->slot) set_phase(index, phase->phase);
-    } else if (const auto* split = std::get_if<agent::SaveSplit>(&command)) {
-      node.saved_split = split->terms;
+    } else if (const auto* save = std::get_if<agent::SaveMemory>(&command)) {
+      node.memory = save->memory;
     } else if (std::holds_alternative<agent::SwapResources>(command)) {
       swap_configuration(index);
     } else if (const auto* changed = std::get_if<agent::PoolsChanged>(&command)) {
@@ -390,6 +406,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   if (output.persist) write(index, *output.persist);
   if (output.publish) {
     node.agent->block = node.agent->engine.block();
+    if (!options_.earlier_leases && !options_.without_signs) node.agent->extension = node.agent->engine.extension();
     for (const auto& checker : checkers_) checker->on_published(*this, index, *node.agent->block);
   }
 }
@@ -433,6 +450,7 @@ void World::act(NodeIndex index, const agent::RunResource& asked) {
   Resource& resource = node.pools[action.resource.pool][action.resource.resource];
   const agent::ResourcePlan& plan = plans_[action.resource.pool].resources[action.resource.resource];
   resource.busy = action.action;
+  if (action.action == ResourceAction::start) history_.on_started(index, action.resource.pool, !powered(1 - index));
   if (action.action == ResourceAction::start && resource.state == RealState::stopped && !resource.missing) {
     resource.state = RealState::broken;
   }
@@ -505,6 +523,13 @@ void World::finish_action(NodeIndex index, const agent::RunResource& asked, bool
     resource.state = action.action == ResourceAction::start ? RealState::running : RealState::stopped;
     resource.stray = false;
   }
+  if (result.outcome == ActionOutcome::failed || hung)
+    history_.on_action_failed(now_, index, action.resource.pool, action.action == ResourceAction::stop);
+  if ((result.outcome == ActionOutcome::failed || hung) && options_.reserves(action.resource.pool) &&
+      action.resource.resource == 0)
+    history_.on_disks_lost(index, action.resource.pool);
+  if (action.action == ResourceAction::stop && has_holder(index, action.resource.pool))
+    history_.on_action_failed(now_, index, action.resource.pool, true);
   schedule(Duration{}, Scope::agent, index,
            [this, index, asked, result] { step(index, agent::ActionDone{asked.resource, asked.action, result}); });
 }

@@ -166,7 +166,12 @@ void World::verify_quorum_wait(NodeIndex index, const agent::Record& record) {
   if (!options_.corosync || !expired) return;
   const std::optional<Instant>& since = corosync_.at(index).checked_alone_since;
   const auto pool = std::ranges::find(nodes_[index].disk->pools, record.pool, &agent::PoolDurable::pool);
-  if (!since || now_ - *since < 2 * options_.device_slack + pool->lease_over)
+  const std::optional<agent::LeaseTerms>& terms = nodes_[index].disk->pair.armed;
+  const bool waited = since && now_ - *since >= 2 * options_.device_slack + (terms ? terms->over : pool->lease_over);
+  std::optional<Instant>& waited_at = corosync_.at(index).waited_at;
+  if (waited) waited_at = now_;
+  // One wait is enough until the nodes have met again.
+  if (!waited && !(terms && waited_at > std::max(nodes_[index].booted_at, history_.together_at())))
     violation(fmt::format("{} takes {} before it has had quorum for the whole wait", name(index), record.pool.view()));
 }
 

@@ -256,6 +256,7 @@ void World::publish_over_rails(NodeIndex index) {
     for (std::size_t i = 0; i < own.page.clients.size(); ++i) lay_out(own.page.clients[i], page.clients.at(i));
     lay_out(own.rails->client, page.clients.at(kPortClientSlot));
     page.agent = own.page.agent;
+    page.extension = own.page.extension;
     page.session = own.rails->broker.block();
     page.poison = own.poison_taker.answer();
     rail.publish(wire());

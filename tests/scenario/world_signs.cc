@@ -13,6 +13,7 @@ constexpr Duration kSignTime = milliseconds(20);
 // An earlier release reserves disks too, but neither gives signs nor says that it would.
 void World::configure_signs(NodeIndex node, agent::EngineConfig& config) const {
   const bool current = options_.without_signs != node;
+  config.policy.fences_disks = current && options_.policy.fences && options_.room.wiring == Wiring::bmc_then_disks;
   config.policy.has_mailbox = current && options_.mailbox_beats;
   for (agent::PoolIndex pool = 0; pool < config.pools.size(); ++pool)
     config.pools[pool].reserves_disks = config.pools[pool].may_reset_node = current && options_.reserves(pool);

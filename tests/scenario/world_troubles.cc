@@ -63,6 +63,8 @@ void World::set_disk_read_only(NodeIndex node) {
 void World::wipe_record(NodeIndex node) {
   nodes_[node].record_corrupt = false;
   nodes_[node].record_reset = true;
+  history_.on_record_lost();
+  history_.on_overruled(node);
   put_on_disk(node, std::nullopt, true);
 }
 

@@ -85,6 +85,7 @@ bool print_summary(const Tally& tally, double wall_s, double cpu_s) {
   print_counts(tally, "pools taken, by permit (released: also by the partner's answer, where it has none of it)",
                "permit/");
   print_counts(tally, "fences confirmed", "fence/");
+  print_counts(tally, "excuses for a pool that stayed down (docs/recovery.md)", "excuse/");
   print_counts(tally, "refusals and what was told instead of an act, by reason", "refusal/");
   print_counts(tally, "verdicts", "verdict/");
   hapair::sim::print_pairs(tally);

@@ -50,6 +50,8 @@ void count_run(Schedule& schedule, Tally& tally) {
     tally.add(fmt::format("{}/{}", text_of(act.sort), act.kind));
   }
   count_pairs(schedule, tally);
+  for (const world::Excuse excuse : schedule.excuses())
+    tally.add(fmt::format("excuse/{}", world::kExcuseNames.at(static_cast<std::size_t>(excuse))));
   for (const Told& told : world.told()) count_record(told.record, tally);
   const std::vector<std::uint64_t> rows = world.rows_taken();
   for (std::size_t i = 0; i < rows.size(); ++i) tally.add(fmt::format("row/{}", i), rows[i]);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
 
+#include "agent/base/state/hold_cause.h"
 #include "agent/core/arbiter/lease.h"
 #include "ccm/base/check.h"
 #include "ccm/base/crc32c.h"
@@ -74,6 +76,62 @@ std::size_t notes_bytes(const StateHeaderLayout& header) {
   return header.version <= kVersionWithoutNotes ? 0 : sizeof(StateNotesLayout);
 }
 
+std::size_t leases_bytes(const StateHeaderLayout& header) {
+  return header.version <= kVersionWithoutNodeLeases ? 0 : sizeof(StateLeasesLayout);
+}
+
+StateLeasesLayout leases_of(const DurableState& state) {
+  using Layout = StateLeasesLayout;
+  const PairRecord& pair = state.pair;
+  const LeaseTerms bound = pair.bound.value_or(LeaseTerms{});
+  const LeaseTerms armed = pair.armed.value_or(LeaseTerms{});
+  Layout layout{.flags = (pair.same_rules ? Layout::kSameRules : 0) | (pair.signs_tested ? Layout::kSignsTested : 0) |
+                         (pair.bound ? Layout::kBound : 0) | (pair.armed ? Layout::kArmed : 0),
+                .in_sync = 0,
+                .bound_over_ms = static_cast<std::uint32_t>(bound.over.count()),
+                .armed_over_ms = static_cast<std::uint32_t>(armed.over.count()),
+                .bound_arbiter = bound.arbiter,
+                .armed_arbiter = armed.arbiter,
+                .obeyed_instance = pair.obeyed_instance,
+                .in_sync_at = {}};
+  for (std::size_t i = 0; i < state.pools.size(); ++i) {
+    layout.in_sync |= state.pools[i].in_sync_at ? 1U << i : 0;
+    layout.in_sync_at.at(i) = state.pools[i].in_sync_at.value_or(Epoch()).value();
+  }
+  return layout;
+}
+
+bool has_no_lease(const PoolDurable& pool) {
+  return !pool.leased && pool.armed == Epoch() && pool.lease_over.count() == 0;
+}
+
+// An obeyed claim matters only while this node is bound.
+bool fits_in_mailbox(const StateLeasesLayout& layout, const DurableState& state) {
+  return layout.flags < StateLeasesLayout::kBound && layout.in_sync == 0 && !state.pools.empty() &&
+         has_no_lease(state.pools.front());
+}
+
+bool take_leases(std::span<const std::byte> bytes, DurableState& state) {
+  using Layout = StateLeasesLayout;
+  using std::chrono::milliseconds;
+  Layout layout{};
+  std::ranges::copy(bytes, reinterpret_cast<std::byte*>(&layout));
+  if (bytes.empty() && !state.pools.empty() && has_no_lease(state.pools.front()) &&
+      (state.pools.front().mailbox ^ kFlagsInMailbox) < Layout::kBound)
+    layout.flags = static_cast<std::uint32_t>(std::exchange(state.pools.front().mailbox, 0) ^ kFlagsInMailbox);
+  const auto has = [&layout](std::uint32_t flag) { return (layout.flags & flag) != 0; };
+  state.pair = {.same_rules = has(Layout::kSameRules),
+                .signs_tested = has(Layout::kSignsTested),
+                .obeyed_instance = layout.obeyed_instance};
+  if (has(Layout::kBound)) state.pair.bound = {milliseconds(layout.bound_over_ms), layout.bound_arbiter};
+  if (has(Layout::kArmed)) state.pair.armed = {milliseconds(layout.armed_over_ms), layout.armed_arbiter};
+  for (std::size_t i = 0; i < state.pools.size(); ++i) {
+    if ((layout.in_sync >> i & 1U) != 0) state.pools[i].in_sync_at = Epoch(layout.in_sync_at.at(i));
+  }
+  return leases_of(state) == layout && std::ranges::max(layout.in_sync_at) <= kHighestKeptEpoch &&
+         std::max(layout.bound_over_ms, layout.armed_over_ms) <= kLongestLeaseOver.count();
+}
+
 StateNotesLayout notes_of(const DurableState& state) {
   StateNotesLayout layout{};
   for (std::size_t i = 0; i < state.pools.size(); ++i) {
@@ -129,6 +187,7 @@ StateOrdersLayout orders_of(const DurableState& state) {
     const Inhibition& from = state.inhibitions.at(i);
     StateInhibitionLayout& to = layout.inhibitions.at(i);
     to.on = from.on ? 1 : 0;
+    to.cause = from.cause == hold_cause({}, from.reason) ? 0 : std::to_underlying(from.cause);
     to.since_ms = from.since.count();
     to.until_ms = from.until.count();
     to.length_ms = from.length.count();
@@ -163,7 +222,7 @@ bool take_orders(const StateOrdersLayout& layout, DurableState& state) {
     const auto by = text_from(from.by);
     const auto reason = text_from(from.reason);
     const bool zero = std::ranges::all_of(from.zero, [](std::uint8_t byte) { return byte == 0; });
-    if (!by || !reason || !zero || from.on > 1) return false;
+    if (!by || !reason || !zero || from.on > 1 || from.cause > kHoldCauses.size()) return false;
     if (!in_range(from.since_ms) || !in_range(from.until_ms) || !in_range(from.length_ms) || !in_range_ns(from.ends_ns))
       return false;
     if (from.on == 0) continue;
@@ -173,7 +232,8 @@ bool take_orders(const StateOrdersLayout& layout, DurableState& state) {
                                .until = WallTime(from.until_ms),
                                .ends = instant_of_ns(from.ends_ns),
                                .by = *by,
-                               .reason = *reason};
+                               .reason = *reason,
+                               .cause = stored_hold_cause(from.cause, *reason)};
   }
   if (layout.fence_count > kFencesKept || layout.zero != 0) return false;
   for (std::size_t i = 0; i < layout.fence_count; ++i) {
@@ -198,7 +258,7 @@ std::expected<void, std::string> check_header(const StateIdentity& identity, con
     return wrong("its checksum (CRC32C) does not match: it is damaged or partly written");
   if (header.pool_count > ccm::kMaxPools || bytes.size() != sizeof header + header.pool_count * pool_bytes(header) +
                                                                 orders_bytes(header) + directives_bytes(header) +
-                                                                notes_bytes(header)) {
+                                                                notes_bytes(header) + leases_bytes(header)) {
     return wrong("its number of pools does not match its length");
   }
   const auto pair = name_from<PairName>(header.pair, false);
@@ -220,10 +280,13 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   const StateDirectivesLayout directives = directives_of(state);
   header.version = directives == StateDirectivesLayout{} ? kVersionWithoutDirectives : kVersionWithoutNotes;
   const StateNotesLayout notes = notes_of(state);
-  if (notes != StateNotesLayout{}) header.version = kStateVersion;
+  if (notes != StateNotesLayout{}) header.version = kVersionWithoutNodeLeases;
+  const StateLeasesLayout leases = leases_of(state);
+  if (leases.flags != 0 && !fits_in_mailbox(leases, state)) header.version = kStateVersion;
   header.pool_count = static_cast<std::uint32_t>(state.pools.size());
   header.bytes = static_cast<std::uint32_t>(sizeof header + state.pools.size() * sizeof(StatePoolLayout) +
-                                            sizeof(StateOrdersLayout) + directives_bytes(header) + notes_bytes(header));
+                                            sizeof(StateOrdersLayout) + directives_bytes(header) + notes_bytes(header) +
+                                            leases_bytes(header));
   ccm::put_name(header.pair, identity.pair.view());
   ccm::put_name(header.node, identity.node.view());
   header.boot_id = state.boot_id.bytes;
@@ -240,7 +303,8 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
     layout.earlier_boot = pool.earlier_boot ? 1 : 0;
     layout.leased = pool.leased ? 1 : 0;
     layout.armed = pool.armed.value();
-    layout.mailbox = pool.mailbox;
+    const bool has_flags = at == sizeof header && leases.flags != 0 && leases_bytes(header) == 0;
+    layout.mailbox = has_flags ? kFlagsInMailbox + leases.flags : pool.mailbox;
     layout.lease_over_ms = static_cast<std::uint32_t>(pool.lease_over.count());
     layout.partner_boot = pool.partner_boot.bytes;
     std::memcpy(bytes.data() + at, &layout, sizeof layout);
@@ -249,7 +313,9 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   const StateOrdersLayout orders = orders_of(state);
   std::memcpy(bytes.data() + at, &orders, sizeof orders);
   std::memcpy(bytes.data() + at + sizeof orders, &directives, directives_bytes(header));
-  std::memcpy(bytes.data() + bytes.size() - notes_bytes(header), &notes, notes_bytes(header));
+  at += sizeof orders + directives_bytes(header);
+  std::memcpy(bytes.data() + at, &notes, notes_bytes(header));
+  std::memcpy(bytes.data() + at + notes_bytes(header), &leases, leases_bytes(header));
   std::memcpy(bytes.data(), &header, sizeof header);
   header.crc = crc_of(bytes);
   std::memcpy(bytes.data(), &header, sizeof header);
@@ -276,6 +342,8 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
     state.pools.push_back(*pool);
   }
   if (orders_bytes(header) == 0) return state;
+  if (!take_leases(bytes.last(leases_bytes(header)), state)) return wrong("its leases have invalid values");
+  bytes = bytes.first(bytes.size() - leases_bytes(header));
   if (!take_notes(bytes.last(notes_bytes(header)), state)) return wrong("its count of resets has invalid values");
   bytes = bytes.first(bytes.size() - notes_bytes(header));
   StateOrdersLayout orders{};

@@ -10,6 +10,7 @@
 //   then  inhibitions and fence times (StateOrdersLayout), from version 3
 //   then  the directives (StateDirectivesLayout), from version 6
 //   then  unsynced settings, resets and agreed disks (StateNotesLayout), from version 7
+//   then  the node leases (StateLeasesLayout), from version 8
 #pragma once
 
 #include <array>
@@ -27,8 +28,9 @@
 namespace hapair::agent {
 
 inline constexpr std::uint64_t kStateMagic = 0x3145544154535048;  // "HPSTATE1"
-inline constexpr std::uint32_t kStateVersion = 7;
+inline constexpr std::uint32_t kStateVersion = 8;
 // The lowest version that can hold the record is written, so that earlier releases can usually read the file.
+inline constexpr std::uint32_t kVersionWithoutNodeLeases = 7;
 inline constexpr std::uint32_t kVersionWithoutNotes = 6;
 inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
 // Version 1 lacks partner_boot. After an upgrade, a takeover needs a fence or a release until the partner is seen.
@@ -87,7 +89,8 @@ struct StateInhibitionLayout {
   std::int64_t length_ms;  // 0: no end
   std::int64_t ends_ns;    // CLOCK_BOOTTIME, in the boot that the header names
   std::uint8_t on;         // 0 or 1
-  std::array<std::uint8_t, 7> zero;
+  std::uint8_t cause;      // 0 if `reason` implies it, as it does for earlier releases
+  std::array<std::uint8_t, 6> zero;
   std::array<char, kByBytes> by;  // strings are padded with zeros
   std::array<char, kReasonBytes> reason;
 };
@@ -126,9 +129,30 @@ struct StatePoolNotesLayout {
 using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // in the order of the pool entries
 static_assert(sizeof(StateNotesLayout) == 96);
 
+struct StateLeasesLayout {
+  static constexpr std::uint32_t kSameRules = 1;
+  static constexpr std::uint32_t kSignsTested = 2;
+  static constexpr std::uint32_t kBound = 4;
+  static constexpr std::uint32_t kArmed = 8;
+
+  std::uint32_t flags;
+  std::uint32_t in_sync;  // a bit for each pool entry that has an `in_sync_at`
+  std::uint32_t bound_over_ms;
+  std::uint32_t armed_over_ms;
+  std::uint64_t bound_arbiter;
+  std::uint64_t armed_arbiter;
+  std::uint64_t obeyed_instance;
+  std::array<std::uint64_t, ccm::kMaxPools> in_sync_at;
+  bool operator==(const StateLeasesLayout&) const = default;
+};
+static_assert(sizeof(StateLeasesLayout) == 168);
+// A pair without leases needs only kSameRules and kSignsTested. They are then added to this value, and stored in the
+// `mailbox` of the first pool entry, which earlier releases ignore without a lease.
+inline constexpr std::uint64_t kFlagsInMailbox = 0x5052'4941'5000'0000;
+
 inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
                                               sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +
-                                              sizeof(StateNotesLayout);
+                                              sizeof(StateNotesLayout) + sizeof(StateLeasesLayout);
 
 struct StateIdentity {
   PairName pair;

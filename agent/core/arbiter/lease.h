@@ -1,6 +1,7 @@
-// Leases let a node take a pool from a partner that it cannot fence (permit `expired`; docs/safety.md). This is the
-// argument for mailbox disks. quorum_lease.h has the differences for Corosync. agent/core/lease implements both, and
-// tests/model/lease.pml checks the argument.
+// Leases of single ownerships, for a pair with a partner before 0.5.0. Newer pairs use agent/core/lease/node_lease.h.
+//
+// A lease lets a node take a pool from a partner that it cannot fence (permit `expired`). This is the argument for
+// mailbox disks. quorum_lease.h has the differences for Corosync. tests/model/lease.pml checks the argument.
 //
 // Terms
 //   bound       The owner's record says `leased`. It may run the pool only while it has a lease.
@@ -53,6 +54,13 @@ inline constexpr int kDrift = 100;
 inline constexpr std::chrono::milliseconds kLongestLeaseOver = std::chrono::hours(1);
 // The delay between making a claim durable and starting its ballot on the mailbox disks.
 inline constexpr Duration kClaimRests = std::chrono::seconds(1);
+// How long a shutdown waits for the partner to cancel a lease.
+inline constexpr Duration kCancelTimeout = std::chrono::seconds(5);
+// Checks that have failed twice within this time must then work for as long before a new lease. Each lost lease can
+// stop a pool, because an overloaded partner may not agree to the cancellation in time.
+inline constexpr Duration kSteadyTime = std::chrono::seconds(30);
+// A hapaird that starts shortly before the watchdog's deadline gets this long to renew its lease.
+inline constexpr Duration kFirstRenewal = std::chrono::seconds(1);
 
 // How often an owner renews its lease on the mailbox disks. The rest of the lease time absorbs a stall.
 constexpr Duration renewal_interval(Duration lease) {

@@ -40,7 +40,7 @@ CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe
     case Kind::giveback:
       return give_back(call, state.moves);
     case Kind::confirm_down:
-      return confirm_down(call, state.partner);
+      return confirm_down(call, state.partner, state.history);
     case Kind::inhibit:
       return inhibit(call, state.inhibitions);
     case Kind::allow:

@@ -6,6 +6,8 @@
 
 #include "agent/core/messages/copy_messages.h"
 #include "agent/core/messages/directive_messages.h"
+#include "agent/core/messages/fence_messages.h"
+#include "agent/core/messages/proof_text.h"
 #include "agent/core/view/life_evidence.h"
 #include "heartbeat/verdict.h"
 
@@ -21,6 +23,16 @@ bool can_be_claimed(const PoolMachine& pool) {
 
 bool is_taken(const EngineState& view, PoolIndex pool) {
   return can_be_claimed(view.pools[pool]) && !view.inhibitions.bars(pool) && view.copies.eligible(pool);
+}
+
+bool waives_lease(const CommandCall& call) {
+  return call.view.node_lease.bound() && !call.view.node_lease.fresh(call.now);
+}
+
+// While the witness was out of reach, the partner may have won a ballot there and written alone.
+bool needs_witness(const EngineState& view, PoolIndex pool) {
+  return view.witness.required(pool) && view.copies.own(pool).state == CopyState::current &&
+         !view.inhibitions.stopped(pool);
 }
 
 std::optional<std::string> confirmation_refusal(const CommandCall& call) {
@@ -42,9 +54,9 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
   if (const std::string_view evidence = life_evidence(view); !evidence.empty())
     return out.render(msg::ShowsLife{evidence});
   if (view.signs.still_reading(now)) return out.render(msg::SignsPending{});
-  // After a takeover by lease, the confirmation still frees this node from its leases and allows --partner-down.
+  if (waives_lease(call)) return std::nullopt;
   std::optional<std::string> refusal;
-  if (view.partner.proven_down()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
+  if (view.partner.proof().covers_copies()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.write_holds.awaits_proof(i)) return std::nullopt;
     if (!view.pools[i].claims() && !can_be_claimed(view.pools[i])) continue;
@@ -56,17 +68,22 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
 
 }  // namespace
 
-CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
+CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner, FenceHistory& history) {
   const auto& [view, out, driver, now, command] = call;
   if (auto why = confirmation_refusal(call)) return std::unexpected(std::move(*why));
   const std::uint64_t decision = out.new_decision();
+  const FenceReport report{.result = FenceResult::confirmed, .device = command.by, .reason = "", .by_operator = true};
+  const bool waives = waives_lease(call);
+  history.record(now, report);
+  partner.prove_down(
+      {ProofSource::operator_, ProofScope::node, now, msg::fence_proof(report), waives, waives && command.force}, now);
   std::vector<PoolIndex> taken;
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.pools[i].claims() || is_taken(view, i)) taken.push_back(i);
   }
   const bool takes_pools = !taken.empty();
   out.log(now, decision, msg::ConfirmedDown{command.by, takes_pools});
-  partner.confirm_down(command.by);
+  out.log(now, decision, msg::FenceEnded{report});
   const PoolEvent event =
       partner.verdict() == Verdict::unreachable ? PoolEvent::operator_takeover : PoolEvent::operator_force;
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
@@ -74,7 +91,11 @@ CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner) {
     if (view.pools[i].claims()) driver.join_decision(i, decision);
     if (is_taken(view, i)) driver.fire(now, i, Trigger{event, decision});
   }
-  return call.accept(out.render(msg::ConfirmationAccepted{takes_pools}), takes_pools ? decision : 0, taken);
+  std::string text = out.render(msg::ConfirmationAccepted{takes_pools, waives});
+  for (PoolIndex i = 0; waives && i < view.pools.size(); ++i) {
+    if (needs_witness(view, i)) text += ". " + out.render(i, msg::WitnessUnread{});
+  }
+  return call.accept(std::move(text), takes_pools ? decision : 0, taken);
 }
 
 }  // namespace hapair::agent

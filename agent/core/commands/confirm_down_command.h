@@ -5,6 +5,6 @@
 
 namespace hapair::agent {
 
-CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner);
+CommandResult confirm_down(const CommandCall& call, PartnerTracker& partner, FenceHistory& history);
 
 }  // namespace hapair::agent

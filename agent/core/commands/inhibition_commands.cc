@@ -30,8 +30,8 @@ std::optional<std::string> inhibition_refusal(const CommandCall& call) {
 CommandResult inhibit(const CommandCall& call, InhibitionSet& inhibitions) {
   const auto& [view, out, driver, now, command] = call;
   if (auto why = inhibition_refusal(call)) return std::unexpected(std::move(*why));
-  const Inhibition& inhibition =
-      inhibitions.set(now, command.what, command.by, command.reason, command.length.value_or(std::chrono::seconds(0)));
+  const Inhibition& inhibition = inhibitions.set(now, command.what, command.by, command.reason,
+                                                 command.length.value_or(std::chrono::seconds(0)), command.cause);
   if (command.what == Inhibited::maintenance) driver.apply_maintenance(now);
   const msg::InhibitionEffect effect{command.what, inhibition,
                                      view.partner.responds() ? std::nullopt : std::optional(view.partner.verdict()),

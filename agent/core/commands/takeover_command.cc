@@ -21,7 +21,7 @@ namespace {
 // Without --force, a partner that is not down must be able to release the pool.
 std::optional<std::string> release_refusal(const CommandCall& call, PoolIndex pool) {
   const auto& [view, out, driver, now, command] = call;
-  if (is_silent(view.partner.verdict()) || view.ownership.reboot_awaited(pool)) return std::nullopt;
+  if (is_silent(view.partner.verdict()) || view.proof_for(pool) != nullptr) return std::nullopt;
   if (!view.partner.responds()) return out.render(pool, msg::CannotAsk{view.partner.verdict(), view.partner.one_way()});
   if (!view.partner.view()) return std::nullopt;
   if (view.partner.view()->node_state == NodeState::offline)
@@ -75,17 +75,17 @@ std::optional<std::string> takeover_refusal(const CommandCall& call, PoolIndex p
       return std::nullopt;
     return refuse(msg::PoolBusy{machine.state(), machine.reason()});
   }
-  if ((force || !view.partner.responds()) && !view.rules.provable(pool) && !view.ownership.reboot_awaited(pool)) {
+  if ((force || !view.partner.responds()) && !view.rules.provable(pool)) {
     return refuse(msg::CannotProve{{view.rules.needs_confirmation(pool)}});
   }
   if (force) return std::nullopt;
   if (const auto down_at = view.partner.down_at(); command.kind == OperatorCommand::Kind::move_pool &&
                                                    !view.partner.responds() && !(down_at && now >= *down_at) &&
-                                                   !view.ownership.reboot_awaited(pool))
+                                                   view.proof_for(pool) == nullptr)
     return refuse(msg::CannotAsk{view.partner.verdict(), view.partner.one_way()});
   if (machine.in(PoolState::asking, PoolState::requesting))
     return refuse(msg::PoolBusy{machine.state(), machine.reason()});
-  if (!machine.in(PoolState::unsettled)) return release_refusal(call, pool);
+  if (!machine.in(PoolState::unsettled) || view.proof_for(pool) != nullptr) return release_refusal(call, pool);
   const Verdict verdict = view.partner.verdict();
   if (verdict == Verdict::rebooted || verdict == Verdict::leaving)
     return refuse(msg::OwnerUnknown{verdict == Verdict::rebooted});

@@ -53,7 +53,7 @@ std::optional<DeviceAttempt::Answer> end_of_poison(const PoisonUpdate& news, con
 
 DeviceAttempt::DeviceAttempt(Instant now, const RoundContext& round, std::size_t device)
     : round_(round), device_(device), began_at_(now) {
-  if (plan().delay == Duration{}) {
+  if (plan().delay == Duration{} || round.only_disks) {
     prepare(now);
     return;
   }
@@ -81,6 +81,8 @@ bool DeviceAttempt::delays_disks() const {
 std::string DeviceAttempt::reason_to_skip(Instant now) const {
   if (plan().status == StatusMeaning::reservation && round_.spares_disks)
     return "taking only the disks of " + round_.partner + " would prove nothing";
+  if (plan().status != StatusMeaning::reservation && round_.only_disks)
+    return "not used, because " + round_.partner + " may be the healthy node";
   if (delays_disks() && state().unresponsive(now)) return "it does not answer status queries";
   return state().refusal();
 }

@@ -26,6 +26,7 @@ struct RoundContext {
   std::optional<Turns> turns;
   bool spares_disks = false;  // see StartFence
   PowerOn power_on = PowerOn::as_configured;
+  bool only_disks = false;
 };
 
 class DeviceAttempt {

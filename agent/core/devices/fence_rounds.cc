@@ -10,9 +10,10 @@ namespace hapair::agent {
 
 void FenceRounds::begin(Instant now, const std::string& partner, const StartFence& how) {
   HAPAIR_CHECK(idle(), "one round of fencing at a time");
-  round_.emplace(Round{.context = {devices_, out_, restore_, partner, how.turns, how.spares_disks, how.power_on},
-                       .began_at = now,
-                       .due = now});
+  round_.emplace(
+      Round{.context = {devices_, out_, restore_, partner, how.turns, how.spares_disks, how.power_on, how.only_disks},
+            .began_at = now,
+            .due = now});
   restore_.pause();
 }
 

@@ -33,10 +33,10 @@ FenceCoordinator::Actions FenceCoordinator::set_claims(const Claims& claims) {
   return actions;
 }
 
-bool FenceCoordinator::start(bool automatic) {
+bool FenceCoordinator::start(Instant now, bool automatic) {
   HAPAIR_CHECK(may_start(), "one round at a time");
   phase_ = Phase::running;
-  ++round_;
+  began_at_ = now;
   cancelled_ = poison_withdrawn_ = false;
   return automatic && !std::exchange(counted_, true);
 }

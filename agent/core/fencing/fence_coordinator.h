@@ -33,7 +33,7 @@ class FenceCoordinator {
   // Called after every step.
   Actions set_claims(const Claims& claims);
   // Returns true if the outage must now be counted.
-  bool start(bool automatic);
+  bool start(Instant now, bool automatic);
   // Stops the round in flight before its next destructive step. Returns false if there is nothing to stop.
   bool cancel();
   // Forgets the round in flight. Returns false if there is none.
@@ -58,7 +58,7 @@ class FenceCoordinator {
   // No level of devices works now.
   [[nodiscard]] bool devices_broken() const { return devices_broken_; }
   [[nodiscard]] bool counted() const { return counted_; }
-  [[nodiscard]] std::uint64_t round() const { return round_; }
+  [[nodiscard]] Instant began_at() const { return began_at_; }
   [[nodiscard]] int attempt() const { return failures_ + 1; }
   [[nodiscard]] const FenceReport& unverified() const { return unverified_; }
   // When the current phase ends.
@@ -67,7 +67,7 @@ class FenceCoordinator {
  private:
   Phase phase_ = Phase::idle;
   Instant deadline_;
-  std::uint64_t round_ = 0;
+  Instant began_at_;
   int failures_ = 0;  // in this series
   Duration backoff_{};
   bool holds_claims_back_ = false;

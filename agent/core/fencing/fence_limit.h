@@ -29,10 +29,10 @@ class FenceLimit {
   [[nodiscard]] bool exceeded(Instant now) const;
   // When fencing is allowed again. Call only if reached().
   [[nodiscard]] Instant lifts_at() const;
-
- private:
+  // The automatic fences within the limit's window.
   [[nodiscard]] std::ptrdiff_t recent(Instant now) const;
 
+ private:
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
   OwnershipStore& store_;

@@ -7,13 +7,13 @@ namespace {
 
 // The rules that protect a partner which may be healthy.
 std::optional<FenceRule> protection(const FenceFacts& facts) {
-  if (facts.partner_harmless) return facts.quorum_withholds ? std::optional(FenceRule::quorum) : std::nullopt;
-  if (facts.never_heard) return FenceRule::never_heard;
+  if (facts.partner_asks) return facts.quorum_withholds ? std::optional(FenceRule::quorum) : std::nullopt;
   if (facts.preempted) return FenceRule::preempted;
   if (facts.partner_lives) return FenceRule::partner_lives;
   if (facts.only_partner_has_clients) return FenceRule::no_clients;
+  if (facts.never_heard && !(facts.disks_suffice && facts.disks_quiet)) return FenceRule::never_heard;
   if (facts.quorum_withholds) return FenceRule::quorum;
-  if (facts.only_partner_has_copy) return FenceRule::only_copy;
+  if (facts.only_partner_has_copy && !facts.disks_suffice) return FenceRule::only_copy;
   if (facts.signs_pending) return FenceRule::signs_pending;
   return std::nullopt;
 }

@@ -19,10 +19,10 @@ enum class FenceRule : std::uint8_t {
   // These also cancel a round that has begun.
   not_needed,
   on_hold,
-  never_heard,
   preempted,
   partner_lives,
   no_clients,
+  never_heard,
   quorum,
   only_copy,
   signs_pending,
@@ -38,11 +38,13 @@ enum class FenceRule : std::uint8_t {
 // The defaults describe a partner that has been silent for long enough, with nothing against a fence.
 struct FenceFacts {
   FenceReason reason = FenceReason::none;
-  bool proof_at_hand = false;  // an operator has confirmed that the partner is down, or it is seen to boot
+  bool proof_at_hand = false;  // the stored proof is enough
   bool shutting_down = false;
-  bool takeover_off = false;      // by maintenance, `hapair disable takeover`, the configuration or a poison order
-  bool partner_harmless = false;  // it asks to be fenced, or has been fenced and not heard since
-  bool never_heard = false;
+  bool takeover_off = false;   // by maintenance, `hapair disable takeover`, the configuration or a poison order
+  bool partner_asks = false;   // to be fenced
+  bool never_heard = false;    // this node is alone, or does not know when its turns are
+  bool disks_suffice = false;  // a round that takes only the reserved disks would permit the pool
+  bool disks_quiet = false;    // they have shown no life for as long as a node that is alone waits
   bool preempted = false;
   bool partner_lives = false;
   bool only_partner_has_clients = false;
@@ -62,12 +64,10 @@ constexpr bool wants_fence(FenceRule rule) { return rule >= FenceRule::answer_pe
 
 // The partner may be the healthy node, so its lease is not claimed either.
 constexpr bool doubts_this_node(FenceRule rule) {
-  return rule >= FenceRule::never_heard && rule <= FenceRule::no_clients;
+  return rule >= FenceRule::preempted && rule <= FenceRule::no_clients;
 }
 
 // Only a proof or an operator ends the wait.
-constexpr bool waits_for_proof(FenceRule rule) {
-  return rule >= FenceRule::never_heard && rule <= FenceRule::only_copy;
-}
+constexpr bool waits_for_proof(FenceRule rule) { return rule >= FenceRule::preempted && rule <= FenceRule::only_copy; }
 
 }  // namespace hapair::agent

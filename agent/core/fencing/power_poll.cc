@@ -8,10 +8,12 @@ namespace {
 
 constexpr Duration kShortestPause = std::chrono::milliseconds(20);
 constexpr Duration kLongestPause = std::chrono::seconds(2);
+constexpr Duration kRenewalPause = std::chrono::milliseconds(500);
 
 }  // namespace
 
-bool PowerPoll::update(Instant now, bool wanted) {
+bool PowerPoll::update(Instant now, bool wanted, bool renews_lease) {
+  renews_lease_ = renews_lease;
   if (!wanted) {
     wanted_since_.reset();
     interrupted_ = true;
@@ -22,21 +24,22 @@ bool PowerPoll::update(Instant now, bool wanted) {
   if (in_flight_ || now < next_at_) return false;
   in_flight_ = true;
   interrupted_ = requested_ = false;
-  ++number_;
+  began_at_ = now;
   return true;
 }
 
 bool PowerPoll::on_answer(Instant now, bool off) {
   if (!std::exchange(in_flight_, false) || interrupted_) return false;
   off_ = off;
-  if (!requested_) next_at_ = now + std::clamp((now - *wanted_since_) / 4, kShortestPause, kLongestPause);
+  if (!requested_)
+    next_at_ = now + std::clamp((now - *wanted_since_) / 4, kShortestPause,
+                                renews_lease_ && off ? kRenewalPause : kLongestPause);
   return true;
 }
 
-std::uint64_t PowerPoll::request(Instant now) {
+void PowerPoll::hurry(Instant now) {
   requested_ = true;
   next_at_ = now;
-  return number_ + 1;
 }
 
 std::optional<Instant> PowerPoll::next_wakeup() const {

@@ -1,7 +1,6 @@
 // Paces the power queries about a silent partner: one at a time, often at first and then less often.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 
 #include "ccm/base/time.h"
@@ -11,20 +10,21 @@ namespace hapair::agent {
 class PowerPoll {
  public:
   // Called after every step. Returns true if a query starts now.
-  bool update(Instant now, bool wanted);
+  bool update(Instant now, bool wanted, bool renews_lease = false);
   // Returns false if polling was interrupted since this query began. Its answer is then ignored.
   bool on_answer(Instant now, bool off);
-  // A new claim needs a new query. Returns the number of the first query that counts for it.
-  std::uint64_t request(Instant now);
+  // A new claim does not wait for the pause.
+  void hurry(Instant now);
 
-  [[nodiscard]] std::uint64_t number() const { return number_; }
+  [[nodiscard]] Instant began_at() const { return began_at_; }
   [[nodiscard]] bool reads_off() const { return off_; }
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
 
  private:
   std::optional<Instant> wanted_since_;
   Instant next_at_;
-  std::uint64_t number_ = 0;
+  Instant began_at_;
+  bool renews_lease_ = false;
   bool in_flight_ = false;
   bool interrupted_ = false;
   bool requested_ = false;

@@ -11,20 +11,56 @@ namespace hapair::agent {
 
 using heartbeat::Verdict;
 
-bool ClaimDriver::follow_reboot(Instant now, PoolIndex pool) {
+namespace {
+
+PoolEvent event_of(ProofSource source) {
+  return source == ProofSource::reboot  ? PoolEvent::reboot_proved
+         : source == ProofSource::lease ? PoolEvent::lease_expired
+                                        : PoolEvent::fence_confirmed;
+}
+
+}  // namespace
+
+bool ClaimDriver::resume_kept(Instant now, PoolIndex pool) {
+  if (view_.partner.responds() || view_.partner.verdict() == Verdict::unknown ||
+      !view_.placement().decides_takeovers() || view_.inhibitions.in_maintenance(pool) || view_.store.leased(pool) ||
+      !view_.node_lease.allows_permit(now, pool))
+    return false;
+  std::optional<TakeoverPermit> permit = view_.ownership.kept_permit(pool);
+  const std::uint64_t decision = out_.next_decision();
+  if (!permit || !driver_.fire(now, pool, Trigger{PoolEvent::still_owned, decision, std::move(permit)})) return false;
+  out_.use_decision(decision);
+  return true;
+}
+
+bool ClaimDriver::follow_proof(Instant now, PoolIndex pool) {
   const PoolMachine& machine = view_.pools[pool];
-  const bool boots = view_.partner.verdict() == Verdict::rebooted || view_.partner.verdict() == Verdict::panicked;
-  if (boots && !machine.takeover_refused() && view_.ownership.partner_rebooted(pool) &&
-      driver_.fire(now, pool, Trigger{PoolEvent::partner_rebooted, view_.partner.decision()})) {
+  const DownProof* proof = view_.proof_for(pool);
+  if (!machine.claims()) {
+    if (proof == nullptr || machine.disk_refused()) return false;
+    const bool rebooted = proof->source == ProofSource::reboot && machine.handles(PoolEvent::partner_rebooted);
+    if (!rebooted && !view_.placement().decides_takeovers()) return false;
+    return driver_.fire(
+        now, pool, Trigger{rebooted ? PoolEvent::partner_rebooted : PoolEvent::partner_down, view_.partner.decision()});
+  }
+  if (machine.awaits_write()) return false;
+  if (proof != nullptr && (!view_.config.pools[pool].reserves_disks || view_.signs.confirms(*proof, machine.since())) &&
+      take(now, pool, *proof))
     return true;
-  }
-  if (!machine.claims() || machine.awaits_write()) return false;
-  if (auto permit = view_.ownership.reboot_permit(pool, machine.claim().written_at)) {
-    return driver_.fire(now, pool, Trigger{PoolEvent::reboot_proved, machine.decision(), std::move(permit)});
-  }
-  // No reboot will prove the claim, so it needs another proof.
-  return machine.in(PoolState::claiming) && !view_.ownership.reboot_awaited(pool) &&
-         view_.placement().claim_holds(now, pool) && driver_.fire(now, pool, PoolEvent::durable);
+  return machine.in(PoolState::claiming) && view_.placement().claim_holds(now, pool) &&
+         driver_.fire(now, pool, PoolEvent::durable);
+}
+
+bool ClaimDriver::take(Instant now, PoolIndex pool, const DownProof& proof) {
+  const PoolMachine& machine = view_.pools[pool];
+  const bool alone = view_.partner.contact().alone() && machine.claim().automatic();
+  if (!view_.node_lease.allows_permit(now, pool) || !view_.copies.eligible(pool) ||
+      !driver_.fire(
+          now, pool,
+          Trigger{event_of(proof.source), machine.decision(), view_.ownership.proof_permit(now, pool, proof)}))
+    return false;
+  if (alone) out_.log(now, pool, machine.decision(), msg::TakenAlone{});
+  return true;
 }
 
 bool ClaimDriver::claim_if_down(Instant now, PoolIndex pool) {
@@ -56,12 +92,13 @@ bool ClaimDriver::claim_if_stuck(Instant now, PoolIndex pool) {
 
 bool ClaimDriver::takes_over(PoolIndex pool) const {
   return view_.pools[pool].in(PoolState::elsewhere, PoolState::released) ||
-         (view_.pools[pool].in(PoolState::unsettled) && view_.partner.status().heard());
+         (view_.pools[pool].in(PoolState::unsettled) &&
+          view_.rules.may_claim_unsettled(view_.lifecycle.last_step(), pool));
 }
 
 void ClaimDriver::refuse_unprovable(Instant now, PoolIndex pool) {
   const PoolDurable& record = view_.store.durable(pool);
-  const bool armed = record.armed.value() != 0 && record.armed == record.epoch;
+  const bool armed = (record.armed.value() != 0 && record.armed == record.epoch) || view_.store.durable().pair.armed;
   const msg::NoProof cause{armed && view_.basis.digest() == 0, view_.source().partner_keeps_lease(),
                            view_.basis.problem()};
   driver_.refuse_takeover(pool);
@@ -78,6 +115,10 @@ bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
   if (auto permit = view_.source().expiry_permit(now, pool)) {
     return driver_.fire(now, pool, Trigger{PoolEvent::lease_expired, machine.decision(), std::move(permit)});
   }
+  // A partner that has been heard since is not proven down, but it cannot have got a pool that was claimed.
+  if (const auto expiry = view_.source().node_expiry(now, pool); expiry && view_.proof_for(pool) == nullptr) {
+    if (take(now, pool, {ProofSource::lease, ProofScope::pools, now, expiry->text})) return true;
+  }
   // During a shutdown, give the claim up instead of waiting for the mailbox disks or a turn to fence.
   return view_.lifecycle.shutting_down() && machine.in(PoolState::fencing) && !view_.fence.in_flight() &&
          !wants_fence(view_.rules.decide(now, pool)) && !view_.source().claim_committed(pool) &&
@@ -88,6 +129,7 @@ void ClaimDriver::add_wakeups(Wakeup& wakeup, PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   const bool automatic = takes_over(pool) && !machine.takeover_refused();
   if (automatic || machine.in(PoolState::asking, PoolState::requesting)) wakeup.if_ahead(view_.partner.down_at());
+  if (view_.partner.contact().alone() && !machine.may_run()) wakeup.if_ahead(view_.partner.contact().wait_ends());
 }
 
 }  // namespace hapair::agent

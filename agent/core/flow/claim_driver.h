@@ -1,5 +1,5 @@
-// Claims the pools of a failed partner, withdraws claims whose reason has gone, and completes those that a reboot or an
-// expired lease proves.
+// Claims the pools of a failed partner, withdraws claims whose reason has gone, and completes those that the stored
+// proof or an expired lease permits.
 #pragma once
 
 #include "agent/core/flow/pool_driver.h"
@@ -12,7 +12,8 @@ class ClaimDriver {
   ClaimDriver(const EngineState& view, Outbox& out, PoolDriver& driver) : view_(view), out_(out), driver_(driver) {}
 
   // Each returns true if the pool's state changed.
-  bool follow_reboot(Instant now, PoolIndex pool);
+  bool resume_kept(Instant now, PoolIndex pool);
+  bool follow_proof(Instant now, PoolIndex pool);
   bool claim_if_down(Instant now, PoolIndex pool);
   bool claim_if_stuck(Instant now, PoolIndex pool);
   bool review_claim(Instant now, PoolIndex pool);
@@ -20,6 +21,7 @@ class ClaimDriver {
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:
+  bool take(Instant now, PoolIndex pool, const DownProof& proof);
   void refuse_unprovable(Instant now, PoolIndex pool);
   // True if the pool's state here allows an automatic takeover from a partner that is down.
   [[nodiscard]] bool takes_over(PoolIndex pool) const;

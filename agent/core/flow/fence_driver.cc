@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <ranges>
+#include <vector>
 
 #include "agent/core/messages/fence_messages.h"
+#include "agent/core/messages/proof_text.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/partner/running_evidence.h"
 #include "agent/core/partner/silence.h"
@@ -20,18 +21,19 @@ namespace {
 constexpr Duration kLateVerdict = std::chrono::milliseconds(50);  // an uneventful heartbeat is queued for up to 20 ms
 constexpr Duration kQueueDrained = std::chrono::milliseconds(10);
 
-// In a pair with both kinds of pool, a preemption permits only the reserved ones.
-bool outside_reservations(const EngineConfig& config, PoolIndex pool) {
-  return !config.pools[pool].reserves_disks && std::ranges::any_of(config.pools, &PoolPlan::reserves_disks);
-}
-
-template <class Condition>
-std::vector<PoolIndex> claims_awaiting_proof(const Pools& pools, Condition condition) {
+std::vector<PoolIndex> claims_written_by(const Pools& pools, Instant time) {
   std::vector<PoolIndex> claims;
   for (PoolIndex i = 0; i < pools.size(); ++i) {
-    if (pools[i].in(PoolState::fencing) && condition(pools[i].claim())) claims.push_back(i);
+    if (pools[i].in(PoolState::fencing) && pools[i].claim().written_at <= time) claims.push_back(i);
   }
   return claims;
+}
+
+// After a fence that only took the storage, the partner's kernel still has its copies.
+DownProof proof_of(Instant now, const FenceReport& report) {
+  if (report.by_reservation) return {ProofSource::reservation, ProofScope::disks, now, msg::fence_proof(report)};
+  if (report.by_disks) return {ProofSource::access, ProofScope::pools, now, msg::fence_proof(report)};
+  return {ProofSource::fence, ProofScope::node, now, msg::fence_proof(report)};
 }
 
 }  // namespace
@@ -43,24 +45,18 @@ void FenceDriver::resume(Instant now) {
 }
 
 void FenceDriver::settle(Instant now) {
-  const auto awaited = [this] {
-    return any_in(view_.pools, PoolState::fencing) || view_.write_holds.any_awaits_proof();
-  };
-  const bool only_proof = !partner_.proven_down() && std::ranges::none_of(view_.pools, &PoolMachine::claims);
-  if (partner_.confirmed_down() && (awaited() || only_proof)) {
-    conclude(now,
-             {.result = FenceResult::confirmed, .device = partner_.confirmed_by(), .reason = "", .by_operator = true},
-             claims_awaiting_proof(view_.pools, [](const Claim&) { return true; }));
-  }
   start_if_due(now);
-  FenceCoordinator::Claims claims{.any = awaited(),
-                                  .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
-  for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i)
-    claims.need_fence |= wants_fence(view_.rules.decide(now, i));
+  FenceCoordinator::Claims claims{
+      .any = any_in(view_.pools, PoolState::fencing) || view_.write_holds.any_awaits_proof(),
+      .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
+  for (PoolIndex i = 0; claims.any && i < view_.pools.size(); ++i) {
+    const bool too_wide = fence_.in_flight() && !only_disks_ && view_.rules.only_disks(i);
+    claims.need_fence |= wants_fence(view_.rules.decide(now, i)) && !too_wide;
+  }
   const FenceCoordinator::Actions actions = fence_.set_claims(claims);
   if (actions.cancel) out_.send(*actions.cancel);
   if (actions.refund) limit_.refund();
-  if (power_.update(now, view_.rules.wants_power_state(now))) out_.send(QueryPower{});
+  if (power_.update(now, view_.rules.wants_power_state(now), lease_.needs_power_readings(now))) out_.send(QueryPower{});
 }
 
 void FenceDriver::start_if_due(Instant now) {
@@ -77,8 +73,11 @@ void FenceDriver::start_if_due(Instant now) {
 // A partner that shut down, or was already fenced in this outage, is off because somebody wants that. Its outlets
 // still read "on" after a shutdown.
 PowerOn FenceDriver::power_on() const {
-  // A hapaird that has never heard the partner cannot know whether it shut down.
-  if (partner_.went_down() || !partner_.status().heard()) return PowerOn::never;
+  // A hapaird that has not heard the partner cannot know whether it shut down. Without the arbiter, only the readings
+  // of "off" renew this node's lease.
+  if (partner_.went_down() || partner_.contact().alone() || partner_.heard_at() == Instant() ||
+      lease_.needs_power_readings(view_.lifecycle.last_step()))
+    return PowerOn::never;
   return partner_.proven_down() ? PowerOn::if_switched_off : PowerOn::as_configured;
 }
 
@@ -89,16 +88,19 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
   for (const PoolMachine& pool : view_.pools) {
     if (!pool.in(PoolState::fencing)) continue;
     decision = pool.decision();
-    automatic |= pool.claim().cause == ClaimCause::verdict;
+    automatic |= pool.claim().automatic();
   }
-  if (fence_.start(automatic && !partner_.proven_down())) limit_.count(now);
+  only_disks_ = view_.rules.only_disks(due);
+  if (fence_.start(now, automatic && !(only_disks_ && view_.signs.partner_has_no_disks()))) limit_.count(now);
   const bool beyond_limit = fence_.counted() && limit_.exceeded(now);
   out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts, beyond_limit});
   bool disks_help = false;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i)
-    disks_help |= view_.pools[i].claims() && !outside_reservations(view_.config, i);
+    disks_help |= view_.pools[i].claims() &&
+                  (view_.config.pools[i].reserves_disks || !view_.config.policy.fences_disks) &&
+                  view_.proof_for(i) == nullptr;
   out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due) || !disks_help,
-                       beyond_limit ? PowerOn::never : power_on()});
+                       beyond_limit ? PowerOn::never : power_on(), only_disks_});
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
@@ -114,28 +116,18 @@ void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
   out_.log(now, pool, partner_.decision(), msg::FenceLimitReached{cause, partner_.verdict()});
 }
 
-void FenceDriver::on_connection(Instant now, PoolIndex pool) {
-  partner_.withdraw_confirmation();
-  proofs_.on_connection(now, pool, fence_.round() + 1, power_.number() + 1);
-}
-
 void FenceDriver::on_power_state(Instant now, const PowerQueried& answer) {
   const bool off = answer.off && !partner_.runs(now);
   if (!power_.on_answer(now, off) || !off || !view_.placement().decides_takeovers()) return;
+  if (lease_.needs_power_readings(now)) lease_.on_power_off(now, power_.began_at());
   fence_.hurry(now);  // pools that were given up are claimed again
-  const auto proven =
-      claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_query <= power_.number(); });
-  const bool for_writes = view_.rules.query_helps_writes(power_.number());
-  if (proven.empty() && !for_writes) return;
-  const bool alone =
-      !for_writes && std::ranges::all_of(proven, [this](PoolIndex pool) { return view_.pools[pool].claim().alone; });
-  // If this node never heard the partner, leave it off: an operator may have switched it off.
-  const bool restores = !alone && power_on() == PowerOn::as_configured && !(fence_.counted() && limit_.exceeded(now));
+  if (!view_.rules.lacks_proof()) return;
+  const bool restores = power_on() == PowerOn::as_configured && !(fence_.counted() && limit_.exceeded(now));
   conclude(
       now,
       {.result = FenceResult::confirmed, .device = answer.device, .reason = "", .took = answer.took, .by_query = true},
-      proven);
-  if (restores) out_.send(RestorePower{});
+      power_.began_at());
+  if (restores && partner_.proof().covers_copies()) out_.send(RestorePower{});
 }
 
 // One network outage may have hidden both the device and the partner, so give the heartbeats time to return.
@@ -193,13 +185,12 @@ void FenceDriver::on_tick(Instant now) {
 
 void FenceDriver::end_round(Instant now, const FenceReport& report) {
   using Outcome = FenceCoordinator::Outcome;
-  const auto claims =
-      claims_awaiting_proof(view_.pools, [this](const Claim& claim) { return claim.first_round <= fence_.round(); });
+  const std::vector<PoolIndex> claims = claims_written_by(view_.pools, fence_.began_at());
   const Outcome outcome = fence_.on_result(now, report.result, view_.config.policy);
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
     return out_.log(now, partner_.decision(), msg::FenceCancelled{});
   }
-  conclude(now, report, claims);
+  conclude(now, report, fence_.began_at());
   for (const PoolIndex pool : claims) {
     if (outcome == Outcome::give_up) give_up(now, pool);
     if (outcome == Outcome::retry) driver_.fire(now, pool, PoolEvent::fence_failed);
@@ -216,24 +207,17 @@ void FenceDriver::give_up(Instant now, PoolIndex pool) {
   driver_.fire(now, pool, PoolEvent::fence_given_up);
 }
 
-void FenceDriver::conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims) {
+void FenceDriver::conclude(Instant now, const FenceReport& report, Instant began) {
+  const std::vector<PoolIndex> claims = claims_written_by(view_.pools, report.by_partner ? began : now);
   history_.record(now, report);
   out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
-  // A pool that the proof does not cover keeps its claim, and the next round is for that pool.
-  const auto covers = [&](PoolIndex pool) {
-    return !report.by_reservation || !outside_reservations(view_.config, pool);
-  };
-  if (!report.by_partner && std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()), covers))
-    partner_.prove_down();
-  proofs_.on_fence(report, fence_.round(), power_.number());
+  if (!report.by_partner) return partner_.prove_down(proof_of(now, report), began);
+  // A partner that has obeyed a poison order keeps running, so its answer is no proof for later claims.
   for (const PoolIndex pool : claims) {
-    if (!covers(pool)) continue;
-    const bool taken = driver_.fire(
+    driver_.fire(
         now, pool,
-        Trigger{PoolEvent::fence_confirmed, view_.pools[pool].decision(), view_.ownership.fence_permit(pool, report)});
-    if (taken && !report.by_partner) history_.note_takeover(pool);
-    if (taken && view_.pools[pool].claim().alone) out_.log(now, pool, view_.pools[pool].decision(), msg::TakenAlone{});
+        Trigger{PoolEvent::fence_confirmed, view_.pools[pool].decision(), view_.ownership.poison_permit(pool, report)});
   }
 }
 
@@ -244,7 +228,6 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (view_.rules.awaits_proof(i)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
     if (view_.write_holds.awaits_proof(i)) wakeup.if_ahead(partner_.down_at());
-    wakeup.if_ahead(view_.rules.query_alone_at(i));
   }
 }
 

@@ -1,10 +1,7 @@
 // Fences the partner for the claims and held writes that need it: starts rounds and power queries, checks their answers
-// against the heartbeats, and turns a confirmation into permits.
+// against the heartbeats, and stores a confirmation as the proof.
 #pragma once
 
-#include <vector>
-
-#include <cstdint>
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/view/engine_state.h"
 
@@ -13,7 +10,7 @@ namespace hapair::agent {
 class FenceDriver {
  public:
   FenceDriver(const EngineState& view, Outbox& out, PartnerTracker& partner, FenceCoordinator& fence, PowerPoll& power,
-              FenceLimit& limit, FenceHistory& history, DownProofs& proofs, PoolDriver& driver)
+              FenceLimit& limit, FenceHistory& history, NodeLease& lease, PoolDriver& driver)
       : view_(view),
         out_(out),
         partner_(partner),
@@ -21,15 +18,13 @@ class FenceDriver {
         power_(power),
         limit_(limit),
         history_(history),
-        proofs_(proofs),
+        lease_(lease),
         driver_(driver) {}
 
   void on_verdict(Instant now);
   void on_result(Instant now, const FenceReport& report);
   void on_power_state(Instant now, const PowerQueried& answer);
   void on_device_back(Instant now);
-  // The replication link has come up, so the partner runs.
-  void on_connection(Instant now, PoolIndex pool);
   void on_tick(Instant now);
   // Called before and after the pools are reconciled.
   void resume(Instant now);
@@ -43,7 +38,7 @@ class FenceDriver {
   [[nodiscard]] bool contradicted(Instant now, const FenceReport& report) const;
   void end_round(Instant now, const FenceReport& report);
   void give_up(Instant now, PoolIndex pool);
-  void conclude(Instant now, const FenceReport& report, const std::vector<PoolIndex>& claims);
+  void conclude(Instant now, const FenceReport& report, Instant began);
   [[nodiscard]] PowerOn power_on() const;
 
   const EngineState& view_;
@@ -53,8 +48,9 @@ class FenceDriver {
   PowerPoll& power_;
   FenceLimit& limit_;
   FenceHistory& history_;
-  DownProofs& proofs_;
+  NodeLease& lease_;
   PoolDriver& driver_;
+  bool only_disks_ = false;  // of the last round
 };
 
 }  // namespace hapair::agent

@@ -95,8 +95,9 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
     return true;
   };
   const bool responds = view_.partner.responds();
+  const bool credible = view_.agreement.accepts_partners_word(now, pool);
   if (auto offer = ownership_.release_permit(pool)) {
-    if (fire(PoolEvent::partner_released, std::move(offer))) return true;
+    if (credible && fire(PoolEvent::partner_released, std::move(offer))) return true;
   } else if (ownership_.partner_holds(pool, machine.state())) {
     if (fire(PoolEvent::partner_holds)) return true;
   } else if (responds && theirs.claim.value() == 0 && !view_.inhibitions.in_maintenance(pool) &&
@@ -107,7 +108,7 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
   }
   if (machine.in(PoolState::asking)) {
     auto consent = ownership_.consent_permit(pool, machine.asked_serial());
-    if (consent && fire(PoolEvent::partner_answered, std::move(consent))) return true;
+    if (consent && credible && fire(PoolEvent::partner_answered, std::move(consent))) return true;
   }
   const bool vetoed =
       machine.in(PoolState::requesting) && theirs.vetoes && view_.partner.has_seen(machine.asked_serial());

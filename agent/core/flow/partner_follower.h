@@ -16,7 +16,6 @@ class PartnerFollower {
 
   // Returns true if the pool's state changed.
   bool follow(Instant now, PoolIndex pool);
-  void note_asking_boot(PoolIndex pool) { ownership_.note_asking_boot(pool, view_.pools[pool].state()); }
   void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
 
  private:

@@ -17,6 +17,7 @@ void PoisonHandler::on_order(Instant now, const ccm::PoisonOrder& order) {
     if (!view_.pools[i].may_run()) driver_.check_storage(i, StorageCheck::Purpose::consent);
   }
   partner_.forget_status();
+  partner_.proof().on_return(now);
   out_.log(now, decision_, msg::PoisonReceived{order.serial});
   if (view_.lifecycle.offline()) answer(now);
 }
@@ -30,7 +31,7 @@ void PoisonHandler::obey(Instant now) {
   if (!poison_.pending()) return;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     const PoolMachine& pool = view_.pools[i];
-    if (store_.wanted(i).held) store_.edit(i).held = false;
+    store_.give_up(i);
     // Stop relying on the partner's lease: after this answer, the partner may start the pool without one.
     store_.disarm(i);
     driver_.stop_for_poison(i);

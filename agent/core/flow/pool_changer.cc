@@ -126,6 +126,7 @@ bool PoolChanger::has_left(PoolIndex pool) {
   if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
   if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   if (store_.wanted(pool).leased) store_.edit(pool).leased = false;
+  store_.give_up(pool);
   return !store_.in_any_version(pool, [](const PoolDurable& record) { return record.held || record.leased; });
 }
 
@@ -196,6 +197,7 @@ void PoolChanger::publish_digests(Instant now) {
   for (const Target& target : targets_) {
     config_.pools[target.pool].digest = target.other.digest;
     config_.pools[target.pool].usage_digest = target.other.usage_digest;
+    config_.pools[target.pool].full_digests = target.other.full_digests;
   }
   if (partner_.view()) partner_.compare_configuration(now, false);
 }

@@ -18,10 +18,7 @@ bool PoolDriver::fire(Instant now, PoolIndex pool, std::optional<Trigger> trigge
   placement_.on_transition(pool, *row);
   moves_.on_transition(now, pool, *row);
   source_.on_transition(now, pool, *row);
-  if (row->to == PoolState::fencing) {
-    machine.claim().first_round = view_.fence.round() + 1;
-    machine.claim().first_query = power_.request(now);
-  }
+  if (row->to == PoolState::fencing) power_.hurry(now);
   // A superseded pool is recorded as the partner's before it stops, so that a restarted hapaird does not start it.
   if (row->to == PoolState::elsewhere || (row->to == PoolState::stopping && supersedes(*row)))
     ownership_.follow(pool, row->to);
@@ -119,16 +116,13 @@ void PoolDriver::take_for_operator(Instant now, PoolIndex pool, const OperatorCo
     machine.claim().cause = command.force ? ClaimCause::force
                             : only_moves  ? ClaimCause::request
                                           : ClaimCause::operator_;
-    machine.claim().alone &= only_moves;
     return machine.join_decision(decision);
   }
   const bool retry = machine.in(PoolState::failed) || machine.awaits_retry();
   fire(now, pool,
        Trigger{command.force && !retry ? PoolEvent::operator_force : PoolEvent::operator_takeover, decision});
   machine.set_start_wanted(retry);
-  if (!only_moves || !machine.claims()) return;
-  machine.claim().cause = ClaimCause::request;
-  machine.claim().alone = !view_.partner.status().heard();
+  if (only_moves && machine.claims()) machine.claim().cause = ClaimCause::request;
 }
 
 void PoolDriver::allow_takeover(PoolIndex pool) {

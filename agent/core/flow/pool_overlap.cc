@@ -8,6 +8,7 @@ namespace {
 // Whether the pool has the same disks and addresses on the partner. 0.2.0 publishes only a digest of the whole pool,
 // and 0.1.0 only a hash of all pools.
 bool partner_has(const PartnerView& view, PoolIndex pool, const PoolPlan& plan, std::uint64_t config_hash) {
+  if (const auto& full = view.pools[pool].full_digests; full && full->usage != plan.full_digests.usage) return false;
   if (view.pools[pool].usage_digest != 0) return view.pools[pool].usage_digest == plan.usage_digest;
   return view.extended ? view.pools[pool].digest == plan.digest : view.config_hash == config_hash;
 }

@@ -17,8 +17,8 @@ void Reconciler::reconcile(Instant now) {
     clear_blameless_failure(i);
     int rounds = 0;
     while (advance(now, i)) HAPAIR_CHECK(++rounds < 16, "the transition table runs in a circle");
-    follower_.note_asking_boot(i);
   }
+  node_lease_.run(now);
   stops_.escalate(now);
 }
 
@@ -30,7 +30,8 @@ void Reconciler::clear_blameless_failure(PoolIndex pool) {
   const bool cut_off = view_.network.cut_off(pool);
   const bool unready = view_.publisher.unready(pool);
   if (machine.in(PoolState::acquiring, PoolState::serving)) impaired_.reset(pool);
-  if (machine.in(PoolState::starting, PoolState::stopping) && (cut_off || !view_.copies.eligible(pool)))
+  if (machine.in(PoolState::acquiring, PoolState::starting, PoolState::stopping) &&
+      (cut_off || !view_.copies.eligible(pool)))
     impaired_.set(pool);
   // The readiness check may notice the cause only after the failure.
   if (unready && (machine.in(PoolState::starting) || machine.failed_here())) impaired_.set(pool);
@@ -47,7 +48,8 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
   if (follow_lease(now, pool)) return true;
   if (follow_stop(now, pool)) return true;
   if (follower_.follow(now, pool)) return true;
-  if (claims_.follow_reboot(now, pool)) return true;
+  if (claims_.resume_kept(now, pool)) return true;
+  if (claims_.follow_proof(now, pool)) return true;
   if (driver_.fire(now, pool, placement_.follow_order(now, pool))) return true;
   if (follow_shutdown(now, pool)) return true;
   if (claims_.claim_if_down(now, pool)) return true;
@@ -64,11 +66,15 @@ bool Reconciler::advance(Instant now, PoolIndex pool) {
 
 bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
   leases_.update(now, pool);
-  if (view_.pools[pool].awaits_lease() && !leases_.expired(now, pool)) {
+  const bool may_start = view_.node_lease.allows_start(now, pool);
+  const bool written = view_.pools[pool].in(PoolState::acquiring) && !view_.pools[pool].awaits_write();
+  if (written && may_start) return driver_.fire(now, pool, PoolEvent::durable);
+  if (view_.pools[pool].awaits_lease() && !leases_.expired(now, pool) && may_start) {
     driver_.probe(now, pool);
     return true;
   }
-  const std::optional<msg::LeaseLost> loss = leases_.take_loss(now, pool);
+  std::optional<msg::LeaseLost> loss = node_lease_.loss(now, pool);
+  if (!loss) loss = leases_.take_loss(now, pool);
   if (!loss) return false;
   const std::uint64_t decision = out_.next_decision();
   const bool stop_begins = driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision});
@@ -127,12 +133,12 @@ bool Reconciler::follow_retry(Instant now, PoolIndex pool) {
 
 bool Reconciler::claim_holds(PoolIndex pool) const {
   return view_.pools[pool].in(PoolState::fencing) && placement_.claim_holds(view_.lifecycle.last_step(), pool) &&
-         !doubts_this_node(view_.rules.decide(view_.lifecycle.last_step(), pool));
+         view_.proof_for(pool) == nullptr && !doubts_this_node(view_.rules.decide(view_.lifecycle.last_step(), pool));
 }
 
-void Reconciler::poll_leases(Instant now) {
+std::optional<Instant> Reconciler::poll_leases(Instant now) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) leases_.poll_pool(now, i, claim_holds(i));
-  leases_.poll_node(now);
+  return leases_.poll_node(now);
 }
 
 void Reconciler::add_wakeups(Wakeup& wakeup) const {
@@ -145,6 +151,7 @@ void Reconciler::add_wakeups(Wakeup& wakeup) const {
     wakeup.if_ahead(moves_.network_move_at(i));
     wakeup.if_ahead(moves_.copy_move_at(i));
   }
+  node_lease_.add_wakeups(wakeup);
   stops_.add_wakeups(wakeup);
 }
 

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <bitset>
+#include <optional>
 
 #include "agent/core/flow/claim_driver.h"
+#include "agent/core/flow/lease_driver.h"
 #include "agent/core/flow/partner_follower.h"
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/flow/stop_recovery.h"
@@ -25,8 +27,8 @@ class Reconciler {
         stops_(stops) {}
 
   void reconcile(Instant now);
-  // Called after fencing has been settled.
-  void poll_leases(Instant now);
+  // Called after fencing has been settled. Returns the deadline that an older partner's leases set for the watchdog.
+  std::optional<Instant> poll_leases(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
@@ -47,6 +49,7 @@ class Reconciler {
   PlannedMoves& moves_;
   PoolDriver& driver_;
   ClaimDriver claims_{view_, out_, driver_};
+  LeaseDriver node_lease_{view_, out_, driver_};
   PartnerFollower& follower_;
   StopRecovery& stops_;
   std::bitset<ccm::kMaxPools> impaired_;  // the last start or stop lacked something that is watched separately

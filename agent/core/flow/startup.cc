@@ -26,14 +26,27 @@ void probe_all(EngineState& state, PoolDriver& driver, Instant now, std::uint64_
   }
 }
 
+// A release before 0.5.0 keeps the partner's boot ID in the ownership record.
+BootMemory memory_of(const Started& event) {
+  BootMemory memory = event.memory;
+  if (!event.durable || event.durable->boot_id != event.boot_id) return memory;
+  for (const PoolDurable& record : event.durable->pools) {
+    if (!record.partner_boot.known() || record.earlier_boot) continue;
+    if (!memory.contact) memory.contact.emplace();
+    if (!memory.contact->partner_boot.known()) memory.contact->partner_boot = record.partner_boot;
+  }
+  return memory;
+}
+
 }  // namespace
 
 void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Started& event) {
   state.lifecycle.start(now);
-  state.turn_memory.restore(event.split);
+  state.partner.restore(now, memory_of(event));
   for (PoolIndex i = 0; i < state.pools.size(); ++i) driver.begin(now, i);
   const std::uint64_t decision = state.out.new_decision();
-  const auto loaded = state.store.load(event.record_problem ? std::nullopt : event.durable, event.boot_id);
+  const auto loaded =
+      state.store.load(event.record_problem ? std::nullopt : event.durable, event.boot_id, event.memory.kept);
   if (event.record_problem) {
     go_offline(state, driver, Lifecycle::Offline::record_unusable, *event.record_problem, msg::Waiting::record_repair);
     return state.out.log(now, decision, msg::RecordUnusable{*event.record_problem});

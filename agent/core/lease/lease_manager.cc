@@ -11,14 +11,6 @@
 namespace hapair::agent {
 namespace {
 
-// How long a shutdown waits for the partner to cancel the leases of pools that keep running.
-constexpr Duration kCancelTimeout = std::chrono::seconds(5);
-// Checks that have failed twice within this time must then work for as long before a new lease. Each lost lease can
-// stop its pool, because an overloaded partner may not agree to the cancellation in time.
-constexpr Duration kSteadyTime = std::chrono::seconds(30);
-// A hapaird that starts shortly before the watchdog's deadline gets this long to renew its leases.
-constexpr Duration kFirstRenewal = std::chrono::seconds(1);
-
 bool probes_or_is_held_back(const PoolMachine& machine) {
   return machine.in(PoolState::probing) && !machine.awaits_lease() && !machine.awaits_retry();
 }
@@ -99,7 +91,8 @@ void LeaseManager::finish_cancellation(PoolIndex pool) {
   const PartnerPool* theirs = view_.partner.pool(pool);
   const bool agreed = theirs != nullptr && !theirs->armed && holds_nothing(*theirs) &&
                       view_.partner.has_seen(leases_[pool].cancel_serial);
-  if (!agreed && !view_.partner.proven_down()) return;
+  const bool gone = view_.partner.proven_down() && !view_.partner.proof().is_from(ProofSource::shutdown);
+  if (!agreed && !gone) return;
   PoolDurable& record = store_.edit(pool);
   record.leased = false;
   // Before it was fenced, the partner may have taken the pool without this node's knowledge. Its record must not win.
@@ -116,6 +109,10 @@ void LeaseManager::give_up(Instant now, PoolIndex pool, const msg::LeaseProblem&
 }
 
 void LeaseManager::review_offer(Instant now, PoolIndex pool) {
+  if (store_.wanted().pair.same_rules) {
+    leases_[pool].offered = false;
+    return ask_to_cancel(pool);
+  }
   if (left_running(pool)) return give_up(now, pool, {msg::LeaseCause::hapaird_stopping});
   if (partner_leaves()) {
     // Unlike give_up(), do not delay the next offer, because the arbiter is healthy.
@@ -162,9 +159,9 @@ void LeaseManager::make_offer(Instant now, PoolIndex pool) {
 bool LeaseManager::partner_leaves() const { return view_.partner.view() && view_.partner.view()->leaving; }
 
 bool LeaseManager::can_offer(Instant now, PoolIndex pool) const {
-  return !partner_leaves() && view_.pools[pool].in(PoolState::starting, PoolState::serving) &&
-         partner_leases_.can_agree() && now >= leases_[pool].offer_from &&
-         now - source_.checked_at(pool) < basis_.duration();
+  return !store_.wanted().pair.same_rules && !partner_leaves() &&
+         view_.pools[pool].in(PoolState::starting, PoolState::serving) && partner_leases_.can_agree() &&
+         now >= leases_[pool].offer_from && now - source_.checked_at(pool) < basis_.duration();
 }
 
 // At least half of the lease is left.
@@ -180,8 +177,9 @@ bool LeaseManager::left_running(PoolIndex pool) const {
 // When to warn that a pool is served without a lease although the partner is healthy.
 std::optional<Instant> LeaseManager::absence_at(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
-  if (!basis_.enabled() || lease.offered || lease.absence_logged || !view_.pools[pool].in(PoolState::serving) ||
-      source_.loss_logged(pool) || !view_.partner.healthy() || partner_leaves()) {
+  if (!basis_.enabled() || store_.wanted().pair.same_rules || lease.offered || lease.absence_logged ||
+      !view_.pools[pool].in(PoolState::serving) || source_.loss_logged(pool) || !view_.partner.healthy() ||
+      partner_leaves()) {
     return std::nullopt;
   }
   return std::max({view_.pools[pool].since(), view_.partner.assessment().since, view_.contact.changed_at(),
@@ -253,7 +251,7 @@ void LeaseManager::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
   if (source_.poll_pool(now, pool, claim_holds)) prepare(now, pool);
 }
 
-void LeaseManager::poll_node(Instant now) {
+std::optional<Instant> LeaseManager::poll_node(Instant now) {
   const bool checks = source_.poll_node(now);
   std::optional<Instant> earliest;
   for (PoolIndex i = 0; i < leases_.size(); ++i) {
@@ -261,12 +259,13 @@ void LeaseManager::poll_node(Instant now) {
     if (checks) prepare(now, i);
     if (const auto until = watchdog_deadline(i)) earliest = std::min(earliest.value_or(*until), *until);
   }
-  basis_.feed_until(earliest);
+  return earliest;
 }
 
 // The check that begins now may start a lease, so the watchdog must be limited to its end first.
 void LeaseManager::prepare(Instant now, PoolIndex pool) {
-  const bool may_begin = can_offer(now, pool) || (view_.pools[pool].awaits_lease() && source_.stores_claims());
+  const bool may_begin =
+      can_offer(now, pool) || (view_.pools[pool].awaits_lease() && store_.leased(pool) && source_.stores_claims());
   if (basis_.has_watchdog() && may_begin)
     leases_[pool].prepared_until = now + basis_.duration() + view_.config.policy.lease_stop;
 }

@@ -1,5 +1,5 @@
-// The leases of the pools that run here: agreeing on them with the partner, renewing and cancelling them, and limiting
-// the watchdog to their end. The safety argument is in agent/core/arbiter/lease.h.
+// The leases of single ownerships, for a partner before 0.5.0: agreeing on them, renewing and cancelling them, and
+// limiting the watchdog to their end. The safety argument is in agent/core/arbiter/lease.h.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +36,8 @@ class LeaseManager {
   void give_up(Instant now, PoolIndex pool, const msg::LeaseProblem& problem);
   // Called at the end of a step, in this order.
   void poll_pool(Instant now, PoolIndex pool, bool claim_holds);
-  void poll_node(Instant now);
+  // Returns the watchdog's deadline.
+  std::optional<Instant> poll_node(Instant now);
   void log_left_under_lease(Instant now);
 
   // The pool may run only under a lease, and has none now.

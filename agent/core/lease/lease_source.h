@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "agent/core/lease/partner_leases.h"
 #include "agent/core/messages/lease_messages.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
@@ -75,6 +76,7 @@ class LeaseSource {
   [[nodiscard]] virtual bool claim_committed(PoolIndex) const { return false; }
   [[nodiscard]] virtual std::optional<Instant> expiry_at(PoolIndex) const { return std::nullopt; }
   [[nodiscard]] virtual std::optional<TakeoverPermit> expiry_permit(Instant, PoolIndex) const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<LeaseExpiry> node_expiry(Instant, PoolIndex) const { return std::nullopt; }
   // There is no fence device, and no claim can end the lease of a partner that responds.
   [[nodiscard]] virtual bool partner_keeps_lease() const { return false; }
   [[nodiscard]] virtual bool partner_is_member() const { return false; }

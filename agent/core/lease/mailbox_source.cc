@@ -18,7 +18,8 @@ constexpr Duration kLinkLossWait = std::chrono::seconds(3);
 
 MailboxSource::MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store,
                              const PartnerTracker& partner, const Pools& pools, const LeaseBasis& basis,
-                             const PartnerLeases& partner_leases, CopyLeases& copy_leases, WitnessBallots& witness)
+                             const PartnerLeases& partner_leases, CopyLeases& copy_leases, WitnessBallots& witness,
+                             NodeSlot& node_slot)
     : config_(config),
       out_(out),
       store_(store),
@@ -27,7 +28,8 @@ MailboxSource::MailboxSource(const EngineConfig& config, Outbox& out, const Owne
       basis_(basis),
       partner_leases_(partner_leases),
       copy_leases_(copy_leases),
-      witness_(witness) {}
+      witness_(witness),
+      node_slot_(node_slot) {}
 
 std::vector<LeaseSource::Check> MailboxSource::on_disks_read(Instant now, const OwnershipSeen& event) {
   if (event.pool >= slots_.size()) return {};
@@ -42,7 +44,7 @@ std::vector<LeaseSource::Check> MailboxSource::on_disks_read(Instant now, const 
 }
 
 void MailboxSource::on_ballot_done(Instant now, const BallotDone& event) {
-  if (event.pool >= slots_.size()) return;
+  if (event.pool == config_.node_slot()) return node_slot_.on_ballot_done(now, event.outcome);
   Slot& slot = slots_[event.pool];
   const Ballot purpose = std::exchange(slot.running, Ballot::none);
   const BallotOutcome& outcome = event.outcome;
@@ -128,7 +130,7 @@ void MailboxSource::update(Instant now, PoolIndex pool) {
   Slot& slot = slots_[pool];
   // If the ownership on the disks is outdated or lost, commit it again. That is safe only without a lease.
   if (slot.own && !store_.leased(pool) &&
-      (slot.own->value.epoch < store_.wanted(pool).epoch || !allows_renewal(pool))) {
+      (slot.own->value.epoch < store_.wanted(pool).epoch || !allows_renewal(pool) || store_.wanted().pair.same_rules)) {
     slot.own.reset();
     slot.current = false;
     slot.shows = ClaimObservation::none;
@@ -145,6 +147,7 @@ void MailboxSource::update(Instant now, PoolIndex pool) {
 
 bool MailboxSource::poll_pool(Instant now, PoolIndex pool, bool claim_holds) {
   Slot& slot = slots_[pool];
+  node_slot_.note_claim(pool, claim_holds);
   if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none && now >= ballot_at(pool, ballot)) {
     begin_ballot(now, pool, ballot);
   } else if (const auto due = reread_at(pool); due && now >= *due) {
@@ -179,13 +182,14 @@ void MailboxSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds
   if (const Ballot ballot = next_ballot(pool, claim_holds); ballot != Ballot::none)
     wakeup.if_ahead(ballot_at(pool, ballot));
   if (slots_[pool].own && pools_[pool].may_run()) wakeup.if_ahead(slots_[pool].read_at);
+  node_slot_.add_wakeups(wakeup);
   wakeup.if_ahead(reread_at(pool));
   wakeup.if_ahead(expiry_at(pool));
 }
 
 bool MailboxSource::runs(PoolIndex pool) const {
-  return pools_[pool].in(PoolState::starting, PoolState::serving) ||
-         (pools_[pool].in(PoolState::probing) && store_.leased(pool));
+  if (store_.leased(pool)) return pools_[pool].in(PoolState::starting, PoolState::serving, PoolState::probing);
+  return !store_.wanted().pair.same_rules && pools_[pool].in(PoolState::starting, PoolState::serving);
 }
 
 MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_holds) const {
@@ -200,7 +204,7 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
     return store_.leased(pool) ? Ballot::none : Ballot::own;
   }
   // Commit only a claim whose reason still holds, because a committed claim cannot be withdrawn.
-  if (claim_holds && partner_leases_.expiry_possible(pool)) {
+  if (claim_holds && partner_leases_.pool_armed(pool)) {
     if (slot.claim) return Ballot::none;
     if (!known) return Ballot::learn;
     // If these disks lack the owner's epoch, the owner is reading other slots and would not see the claim.
@@ -212,10 +216,12 @@ MailboxSource::Ballot MailboxSource::next_ballot(PoolIndex pool, bool claim_hold
 // The owner also completes a vote that a failed ballot has left, because the partner cannot take that for harmless.
 MailboxSource::Ballot MailboxSource::next_witness_ballot(PoolIndex pool) const {
   const Slot& slot = slots_[pool];
-  const bool owns = copy_leases_.applies(pool) && slot.own && runs(pool);
+  const bool voted = slot.vote && slot.vote->owner == config_.own_side();
+  const bool owns = copy_leases_.applies(pool) &&
+                    (store_.wanted().pair.same_rules ? voted && pools_[pool].held_here() : slot.own && runs(pool));
   if (!owns && !witness_.wants_ballot(pool)) return Ballot::none;
   if (!slot.current || !slot.newest) return Ballot::learn;
-  const bool unfinished = owns && slot.vote && slot.vote->owner == config_.own_side();
+  const bool unfinished = owns && voted;
   // A decision for this node would hide the partner's claim from the reads that renew the lease.
   const bool hides_claim = (slot.own || store_.leased(pool)) && slot.newest->value.owner != config_.own_side();
   const bool wanted = unfinished || witness_.wants_ballot(pool);
@@ -272,14 +278,14 @@ std::optional<msg::LeaseProblem> MailboxSource::agreement_problem() const {
 
 std::optional<Instant> MailboxSource::expiry_at(PoolIndex pool) const {
   const Slot& slot = slots_[pool];
-  if (!pools_[pool].in(PoolState::fencing) || !slot.claim || !partner_leases_.expiry_possible(pool))
-    return std::nullopt;
+  if (!pools_[pool].in(PoolState::fencing) || !slot.claim || !partner_leases_.pool_armed(pool))
+    return node_slot_.expiry_at(pool);
   return slot.claim_committed_at + expiry_wait(store_.durable(pool).lease_over);
 }
 
 std::optional<TakeoverPermit> MailboxSource::expiry_permit(Instant now, PoolIndex pool) const {
-  if (const auto at = expiry_at(pool); !at || now < *at) return std::nullopt;
   const Slot& slot = slots_[pool];
+  if (const auto at = expiry_at(pool); !at || now < *at || !slot.claim) return std::nullopt;
   return TakeoverPermit::from_expiry(store_.durable(pool), config_.partner, *slot.claim, slot.claim_committed_at, now);
 }
 

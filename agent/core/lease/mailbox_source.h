@@ -11,6 +11,7 @@
 #include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_source.h"
+#include "agent/core/lease/node_slot.h"
 #include "agent/core/lease/partner_leases.h"
 #include "agent/core/lease/witness_ballots.h"
 #include "agent/core/messages/lease_messages.h"
@@ -32,7 +33,7 @@ class MailboxSource final : public LeaseSource {
  public:
   MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
                 const Pools& pools, const LeaseBasis& basis, const PartnerLeases& partner_leases,
-                CopyLeases& copy_leases, WitnessBallots& witness);
+                CopyLeases& copy_leases, WitnessBallots& witness, NodeSlot& node_slot);
 
   std::vector<Check> on_disks_read(Instant now, const OwnershipSeen& event) override;
   void on_ballot_done(Instant now, const BallotDone& event) override;
@@ -41,6 +42,10 @@ class MailboxSource final : public LeaseSource {
   void update(Instant now, PoolIndex pool) override;
   void check_soon(Instant now, PoolIndex pool) override { slots_[pool].read_at = now; }
   bool poll_pool(Instant now, PoolIndex pool, bool claim_holds) override;
+  bool poll_node(Instant now) override {
+    node_slot_.poll(now);
+    return false;
+  }
   void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const override;
 
   [[nodiscard]] bool tracks(PoolIndex pool) const override { return slots_[pool].own.has_value(); }
@@ -56,9 +61,14 @@ class MailboxSource final : public LeaseSource {
   }
 
   [[nodiscard]] bool confirms_owner(PoolIndex pool) const override;
-  [[nodiscard]] bool claim_committed(PoolIndex pool) const override { return slots_[pool].claim.has_value(); }
+  [[nodiscard]] bool claim_committed(PoolIndex pool) const override {
+    return slots_[pool].claim || node_slot_.expiry_at(pool);
+  }
   [[nodiscard]] std::optional<Instant> expiry_at(PoolIndex pool) const override;
   [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override;
+  [[nodiscard]] std::optional<LeaseExpiry> node_expiry(Instant now, PoolIndex pool) const override {
+    return node_slot_.expiry(now, pool);
+  }
 
  private:
   enum class Ballot : std::uint8_t { none, learn, own, claim, witness };
@@ -99,6 +109,7 @@ class MailboxSource final : public LeaseSource {
   const PartnerLeases& partner_leases_;
   CopyLeases& copy_leases_;
   WitnessBallots& witness_;
+  NodeSlot& node_slot_;
   std::vector<Slot> slots_ = std::vector<Slot>(pools_.size());
 };
 

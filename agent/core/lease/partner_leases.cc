@@ -32,7 +32,13 @@ bool PartnerLeases::may_arm(PoolIndex pool) const {
          mine.owner == config_.partner && partner_.view()->lease_over.count() > 0 && can_agree();
 }
 
-bool PartnerLeases::expiry_possible(PoolIndex pool) const {
+bool PartnerLeases::node_armed() const {
+  const std::optional<LeaseTerms>& terms = store_.durable().pair.armed;
+  const std::optional<LeaseTerms>& wanted = store_.wanted().pair.armed;
+  return terms && wanted && terms->over >= wanted->over && same_mailbox(basis_.digest(), terms->arbiter);
+}
+
+bool PartnerLeases::pool_armed(PoolIndex pool) const {
   const auto armed = [this](const PoolDurable& record) {
     return record.armed.value() != 0 && record.armed == record.epoch && record.owner == config_.partner;
   };

@@ -1,5 +1,5 @@
-// The partner's leases. Once this node has stored that the partner serves a pool under a lease, the pool is *armed*:
-// this node may take it when that lease has expired (agent/core/arbiter/lease.h).
+// The partner's leases. Once this node has stored that the partner keeps one, it is *armed*: it may take over when that
+// lease has expired (agent/core/arbiter/lease.h).
 #pragma once
 
 #include "agent/core/arbiter/lease.h"
@@ -12,6 +12,12 @@
 #include "agent/core/pool/pool_machine.h"
 
 namespace hapair::agent {
+
+// The partner's node lease has expired.
+struct LeaseExpiry {
+  Instant began;  // what the partner has said since then may have ended the proof
+  std::string text;
+};
 
 class PartnerLeases {
  public:
@@ -31,7 +37,14 @@ class PartnerLeases {
   // True if arm() needs only the arbiter's confirmation of the owner.
   [[nodiscard]] bool may_arm(PoolIndex pool) const;
   // True if the lease's expiry would allow a takeover, even of a partner that died before this hapaird started.
-  [[nodiscard]] bool expiry_possible(PoolIndex pool) const;
+  [[nodiscard]] bool expiry_possible(PoolIndex pool) const { return node_armed() || pool_armed(pool); }
+  // The partner has promised to keep its node lease (lease_agreement.h).
+  [[nodiscard]] bool node_armed() const;
+  // An older partner serves the pool under a lease.
+  [[nodiscard]] bool pool_armed(PoolIndex pool) const;
+  [[nodiscard]] std::chrono::milliseconds lease_over(PoolIndex pool) const {
+    return node_armed() ? store_.durable().pair.armed->over : store_.durable(pool).lease_over;
+  }
 
  private:
   const EngineConfig& config_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/core/arbiter/lease.h"
+#include "agent/core/messages/proof_text.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -62,7 +63,7 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck&
       .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
-           msg::QuorumWaitStarted{check.ring, quorum_wait(check.slack, store_.durable(pool).lease_over)});
+           msg::QuorumWaitStarted{check.ring, quorum_wait(check.slack, partner_leases_.lease_over(pool))});
 }
 
 void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transition& row) {
@@ -111,6 +112,7 @@ Duration QuorumSource::busy_interval() const {
 }
 
 Duration QuorumSource::interval(Instant now) const {
+  if (store_.wanted().pair.same_rules) return busy_interval();
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (tracks(i) || partner_leases_.may_arm(i) || needs_quorum(now, i)) return busy_interval();
   }
@@ -187,12 +189,19 @@ std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
 std::optional<Instant> QuorumSource::expiry_at(PoolIndex pool) const {
   const auto& wait = entries_[pool].wait;
   if (!wait || !can_wait(pool)) return std::nullopt;
-  return wait->since + quorum_wait(wait->slack, store_.durable(pool).lease_over);
+  return wait->since + quorum_wait(wait->slack, partner_leases_.lease_over(pool));
 }
 
 std::optional<TakeoverPermit> QuorumSource::expiry_permit(Instant now, PoolIndex pool) const {
   if (const auto at = expiry_at(pool); !at || now < *at || entries_[pool].wait->newest < *at) return std::nullopt;
   return TakeoverPermit::from_quorum(store_.durable(pool), config_.partner, *entries_[pool].wait);
+}
+
+std::optional<LeaseExpiry> QuorumSource::node_expiry(Instant now, PoolIndex pool) const {
+  const std::optional<Instant> at = partner_leases_.node_armed() ? expiry_at(pool) : std::nullopt;
+  if (!at || now < *at || entries_[pool].wait->newest < *at) return std::nullopt;
+  const QuorumWait& wait = *entries_[pool].wait;
+  return LeaseExpiry{wait.since, msg::quorum_proof(wait, *at - wait.since)};
 }
 
 bool QuorumSource::partner_is_member() const {
@@ -215,9 +224,7 @@ bool QuorumSource::withholds_fence(Instant now) const {
 
 // Only for the event log, and to check more often.
 bool QuorumSource::blocks_claim(Instant now, PoolIndex pool) const {
-  const ClaimCause cause = pools_[pool].claim().cause;
-  return pools_[pool].in(PoolState::fencing) && (cause == ClaimCause::verdict || cause == ClaimCause::request) &&
-         withholds_fence(now);
+  return pools_[pool].in(PoolState::fencing) && pools_[pool].claim().automatic() && withholds_fence(now);
 }
 
 }  // namespace hapair::agent

@@ -51,6 +51,7 @@ class QuorumSource final : public LeaseSource {
   [[nodiscard]] bool confirms_owner(PoolIndex /*pool*/) const override { return partner_is_member(); }
   [[nodiscard]] std::optional<Instant> expiry_at(PoolIndex pool) const override;
   [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override;
+  [[nodiscard]] std::optional<LeaseExpiry> node_expiry(Instant now, PoolIndex pool) const override;
   [[nodiscard]] bool partner_keeps_lease() const override { return !config_.policy.fences && partner_.responds(); }
   [[nodiscard]] bool partner_is_member() const override;
   [[nodiscard]] bool breaks_ties() const override;

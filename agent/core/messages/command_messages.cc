@@ -289,7 +289,11 @@ Message ConfirmedDown::render(const Names& names) const {
 }
 
 std::string ConfirmationAccepted::render(const Names& names) const {
-  return fmt::format("{} is confirmed down{}", names.partner, takes_pools ? "; taking over its pools" : "");
+  std::string text = fmt::format("{} is confirmed down{}", names.partner, takes_pools ? "; taking over its pools" : "");
+  if (waives_lease)
+    text += fmt::format(". This node now serves without a lease, so keep {} off until the arbiter or a link works",
+                        names.partner);
+  return text;
 }
 
 std::string ReasonTooLong::render(const Names& /*names*/) const {

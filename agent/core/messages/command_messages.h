@@ -164,6 +164,7 @@ struct ConfirmedDown {
 
 struct ConfirmationAccepted {
   bool takes_pools = true;
+  bool waives_lease = false;
   [[nodiscard]] std::string render(const Names& names) const;
 };
 

@@ -35,6 +35,14 @@ Message WritesHeld::render(const Names& names) const {
           fmt::format("{}: writes wait until the copy on {} can no longer be served", names.pool, names.partner)};
 }
 
+std::string WitnessUnread::render(const Names& names) const {
+  return fmt::format(
+      "{1} still waits for the witness, which alone can show whether {0} has written to it; repair the witness, or if "
+      "you "
+      "know that {0} has been off since the witness failed, run: hapair confirm-down --force {0}",
+      names.partner, names.pool);
+}
+
 Message HoldEnded::render(const Names& names) const {
   const auto resumed = [&](const std::string& why) -> Message {
     return {Severity::notice, "writes-resumed", fmt::format("{}: writes no longer wait: {}", names.pool, why)};
@@ -47,7 +55,7 @@ Message HoldEnded::render(const Names& names) const {
     case Cause::partner_off:
       return resumed(fmt::format("{} has been down since its copy was last connected", names.partner));
     case Cause::witness:
-      return resumed(fmt::format("the witness has chosen this copy, and the one on {} has expired", names.partner));
+      return resumed(fmt::format("the witness has chosen this copy, so the one on {} cannot be served", names.partner));
     case Cause::not_owner:
     case Cause::not_current:
       break;

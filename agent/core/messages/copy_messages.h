@@ -18,6 +18,10 @@ struct CopyChanged {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct WitnessUnread {
+  [[nodiscard]] std::string render(const Names& names) const;
+};
+
 struct WritesHeld {
   [[nodiscard]] Message render(const Names& names) const;
 };

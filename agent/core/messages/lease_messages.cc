@@ -5,6 +5,11 @@
 #include "agent/core/model/model.h"
 
 namespace hapair::agent::msg {
+namespace {
+
+std::string pool_prefix(const Names& names) { return names.pool.empty() ? "" : fmt::format("{}: ", names.pool); }
+
+}  // namespace
 
 std::string LeaseProblem::render(const Names& names) const {
   const bool corosync = names.wording.corosync;
@@ -107,6 +112,13 @@ Message LeaseLost::render(const Names& names) const {
                                         "when the lease is renewed or the partner agrees"))};
 }
 
+Message LeaseSuspended::render(const Names& names) const {
+  return {Severity::error, "lease-lost",
+          fmt::format("{}: its lease expired ({}), and {} may be waiting to take it over. Taking its addresses down "
+                      "until the witness answers. Repair the cause (hapair status, hapair mailbox check)",
+                      names.pool, problem.render(names), names.partner)};
+}
+
 Message LeftUnderLease::render(const Names& names) const {
   return {Severity::error, "left-under-lease",
           fmt::format("{}: hapaird is stopping while the pool runs under a lease that {} has not cancelled. Start "
@@ -117,9 +129,9 @@ Message LeftUnderLease::render(const Names& names) const {
 Message MailboxLost::render(const Names& names) const {
   return {
       Severity::error, "mailbox-lost",
-      fmt::format("{}: too few mailbox disks are available ({}): {}. Run hapair mailbox check, and repair the disks "
+      fmt::format("{}too few mailbox disks are available ({}): {}. Run hapair mailbox check, and repair the disks "
                   "or their paths",
-                  names.pool, ballot ? text_of(*ballot) : "no read completed",
+                  pool_prefix(names), ballot ? text_of(*ballot) : "no read completed",
                   claiming ? "the claim cannot be committed; retrying"
                            : "leases are unavailable, so a takeover after a node failure needs fencing, a reboot or "
                              "manual confirmation")};
@@ -127,7 +139,7 @@ Message MailboxLost::render(const Names& names) const {
 
 Message MailboxBack::render(const Names& names) const {
   return {Severity::notice, "mailbox-answers",
-          fmt::format("{}: a majority of the mailbox disks is available again", names.pool)};
+          pool_prefix(names) + "a majority of the mailbox disks is available again"};
 }
 
 Message ClaimCommitted::render(const Names& names) const {
@@ -165,8 +177,7 @@ Message StandbyQuorumLost::render(const Names& names) const {
 
 Message QuorumBack::render(const Names& names) const {
   return {Severity::notice, "quorum-back",
-          fmt::format("{}{}this node has quorum again (Corosync ring {})", names.pool, names.pool.empty() ? "" : ": ",
-                      ring)};
+          fmt::format("{}this node has quorum again (Corosync ring {})", pool_prefix(names), ring)};
 }
 
 Message QuorumWaitStarted::render(const Names& names) const {

@@ -71,6 +71,11 @@ struct LeaseLost {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct LeaseSuspended {
+  LeaseProblem problem{};
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct LeftUnderLease {
   Duration until_reset{};
   [[nodiscard]] Message render(const Names& names) const;

@@ -37,9 +37,17 @@ std::string fence_proof(const FenceReport& report) {
 }
 
 std::string reboot_proof(const BootId& before, const heartbeat::Sighting& seen) {
-  return fmt::format(
-      "the partner held the pool under boot ID {} and reported boot ID {} in phase {} after the claim was written",
-      before.text(), seen.boot_id.text(), text_of(seen.phase));
+  if (!before.known())
+    return fmt::format("the partner reported boot ID {} from its initramfs, and has not got further",
+                       seen.boot_id.text());
+  return fmt::format("the partner ran under boot ID {} and then reported boot ID {} in phase {}", before.text(),
+                     seen.boot_id.text(), text_of(seen.phase));
+}
+
+std::string shutdown_proof() { return "the partner gave up every pool and shut down"; }
+
+std::string earlier_proof(std::string_view proof, Duration age) {
+  return fmt::format("the partner has not returned since this proof, {:.0f} s ago: {}", ms_of(age) / 1000, proof);
 }
 
 std::string expiry_proof(Duration waited, Duration wait) {

@@ -12,6 +12,7 @@
 #include "agent/core/arbiter/ownership_ballot.h"
 #include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/model/boot_memory.h"
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/fence_timing.h"
 #include "agent/core/model/model.h"
@@ -43,6 +44,7 @@ struct PoolPlan {
   bool may_reset_node = false;     // a failed stop after losing the disks may reset the node without a watchdog
   bool has_storage = false;        // CheckStorage applies to it
   bool replicated = false;         // each node has its own copy of the data; see CopySeen
+  FullDigests full_digests{};
 };
 
 // What proves that a lease has expired (lease.h).
@@ -98,7 +100,8 @@ struct EnginePolicy {
   bool queries_power = false;  // a device may be able to report the partner's power state
   std::optional<Duration> measured_acting{};  // from FenceTurnMeasured
   FenceTargets fence_targets{};
-  bool has_mailbox = false;  // ccmd sends heartbeats over a disk
+  bool has_mailbox = false;   // ccmd sends heartbeats over a disk
+  bool fences_disks = false;  // a fence device takes the reserved disks
 };
 
 inline FenceTiming fence_timing(const EnginePolicy& policy) {
@@ -119,6 +122,8 @@ struct EngineConfig {
 
   [[nodiscard]] bool at_home(PoolIndex pool) const { return pools[pool].home == self; }
   [[nodiscard]] ccm::PairSide own_side() const { return ccm::side_of(self, partner); }
+  // Stands for the slot of the node leases wherever a ballot names a pool.
+  [[nodiscard]] PoolIndex node_slot() const { return pools.size(); }
   [[nodiscard]] bool has_witness() const { return policy.lease_arbiter == LeaseArbiter::mailbox; }
 };
 
@@ -127,10 +132,11 @@ struct Started {
   std::optional<DurableState> durable;        // empty: there was no record
   std::optional<std::string> record_problem;  // the record is unreadable, so the node stays offline
   BootId boot_id;
-  std::optional<SplitTerms> split{};  // from the last SaveSplit of this boot
+  BootMemory memory{};  // from the last SaveMemory of this boot
 };
 struct PartnerAssessed {
   heartbeat::Assessment assessment;
+  std::optional<Instant> acknowledged_at{};  // the last heartbeat that both nodes acknowledged, as ccmd knows it
 };
 // Sent when this node's overload, and therefore its heartbeat timeouts, change.
 struct LocalStrained {
@@ -141,6 +147,7 @@ struct PartnerBlock {  // from an authenticated page or notice (partner_blocks.h
   BootId boot_id{};       // from that page or heartbeat
   std::string channel{};  // "mailbox disk shared"; empty: a rail
   bool heard = false;     // for a disk: see PartnerHeard
+  ccm::AgentExtensionLayout extension{};
 };
 // Whether the partner's hapaird is heard over mailbox disks while the rails are silent. Sent on a change.
 struct PartnerHeard {
@@ -221,6 +228,7 @@ struct StorageChecked {  // answers CheckStorage
 struct WitnessRecord {
   Epoch harmless{};               // see CopyLeases
   std::uint64_t promised_on = 0;  // the mailbox_digest() of the partner's promise; 0: none
+  std::uint64_t witness = 0;      // the mailbox_digest() of the disks that were read; 0: none
   bool operator==(const WitnessRecord&) const = default;
 };
 // This node's copy of a replicated pool. Sent on a change, and first before any ActionDone of that pool.
@@ -276,6 +284,7 @@ struct OperatorCommand {
   Epoch above{};                                 // promote: the highest epoch that the cluster has seen
   std::string node{};                            // move_pool, standby: as typed; empty: this node
   std::string resource{};                        // restart_resource, cleanup_resource: as typed
+  HoldCause cause = HoldCause::operator_;        // beside `reason`
 };
 // A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
 // PoolsChanged; one at a time.
@@ -354,6 +363,7 @@ enum class DiskCare : std::uint8_t {
   // node did preempt the partner, the partner could resume writing without noticing.
   partner_may_serve,
   // Only for a stop: the partner may be hung with the pool mounted, so the disks must go on refusing its writes.
+  // Unlike the former, this remembers a disk that was lost, which bars this node from the disk fence.
   keep_fence,
 };
 struct RunResource {
@@ -378,9 +388,10 @@ struct StartFence {
   std::optional<Turns> turns{};  // empty if the partner cannot be fencing too, or an operator asked
   bool spares_disks = false;     // its pools may be healthy, or no pool that waits has reserved disks
   PowerOn power_on = PowerOn::as_configured;
+  bool only_disks = false;  // the partner's power must be left alone
 };
-struct SaveSplit {
-  std::optional<SplitTerms> terms;  // empty: the split has ended
+struct SaveMemory {  // must be stored before the same step's status is published
+  BootMemory memory;
 };
 struct AbandonFence {};  // stop waiting for the round in flight, and try no further device
 // Stops the running round before its next destructive step. FenceDone still follows.
@@ -401,7 +412,7 @@ struct SetPhase {
 };
 struct DiscardRecord {};  // an operator gives up the unreadable record
 struct RunBallot {        // one per pool at a time; the daemon supplies the random backoff
-  PoolIndex pool = 0;
+  PoolIndex pool = 0;     // or node_slot()
   std::optional<Proposal> proposal{};
 };
 struct ReadOwnership {  // reads the pool's slots on the mailbox disks; no answer is required
@@ -446,7 +457,7 @@ struct AnswerHold {
 using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
                              AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
-                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveSplit>;
+                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveMemory>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

@@ -15,15 +15,6 @@ struct FenceTiming {
   bool operator==(const FenceTiming&) const = default;
 };
 
-// What both nodes derive their turns from.
-struct SplitTerms {
-  Instant began;
-  FenceTiming own;
-  FenceTiming partner;
-  bool own_link_down = false;
-  bool operator==(const SplitTerms&) const = default;
-};
-
 // A round may start only this long into a turn. That leaves room for the default three attempts.
 inline constexpr Duration kRoundWindow = std::chrono::milliseconds(4500);
 

@@ -30,6 +30,15 @@ enum class Inhibited : std::uint8_t {
 inline constexpr std::size_t kInhibited = 4;
 std::string_view text_of(Inhibited what);
 
+// Who has set a hold or an inhibition, which decides what ends it. Its reason is only shown. Disk format.
+enum class HoldCause : std::uint8_t {
+  operator_ = 1,
+  pair_stop = 2,            // the pool starts again after a node's next boot
+  outdated_file = 3,        // the node has missed a change; `hapair apply` ends its standby
+  outdated_in_standby = 4,  // the same, but an operator had set the standby before, so it stays
+  apply = 5,                // `hapair apply` has disabled takeover while the nodes' links differ
+};
+
 // The sizes of `reason` and `by` on disk.
 inline constexpr std::size_t kReasonBytes = 120;
 inline constexpr std::size_t kByBytes = 48;
@@ -42,6 +51,7 @@ struct Inhibition {
   Instant ends;       // the end, valid only in the boot that wrote the record
   std::string by;
   std::string reason;
+  HoldCause cause = HoldCause::operator_;
   bool operator==(const Inhibition&) const = default;
 };
 using Inhibitions = std::array<Inhibition, kInhibited>;

@@ -72,6 +72,13 @@ struct NodeFaults {
   bool operator==(const NodeFaults&) const = default;
 };
 
+// A pool's digests at their full size. The status block has only 16 and 13 bits of them, for older partners.
+struct FullDigests {
+  std::uint64_t settings = 0;
+  std::uint64_t usage = 0;
+  bool operator==(const FullDigests&) const = default;
+};
+
 // A fence device's answer. Only `confirmed` is proof.
 enum class FenceResult : std::uint8_t { confirmed, failed, unknown };
 std::string_view text_of(FenceResult result);
@@ -114,8 +121,7 @@ struct PoolDurable {
   NodeName owner;         // who holds `epoch`; empty: nobody yet
   bool released = false;  // `owner` stopped the pool and offers it to its partner
   Epoch claim;            // this node's pending claim; 0: none
-  // If the partner is the owner: the boot in which it holds the pool, or may have started it with this node's consent.
-  // It is unknown after this node reboots, until the partner's page is read again.
+  // Only releases before 0.5.0 write this: the partner's boot, if it is the owner. See Contact.
   BootId partner_boot;
   bool held = false;  // acquired in the boot that `boot_id` names, so its resources may run here
   // Written in an earlier boot and not yet confirmed. The partner may have taken or released the pool meanwhile.
@@ -136,16 +142,35 @@ struct PoolDurable {
   // Under Pacemaker: the pool's usage_digest if it matched the partner's at the last comparison, otherwise
   // kUsageDiffers. 0: never compared.
   std::uint16_t agreed_usage = 0;
+  // For a replicated pool with a witness: both nodes knew that this copy had every write, and every ballot up to this
+  // epoch was from before that.
+  std::optional<Epoch> in_sync_at{};
   bool operator==(const PoolDurable&) const = default;
 };
 inline constexpr std::uint16_t kUsageDiffers = 0xffff;
 inline constexpr std::size_t kFencesKept = 16;
+// A node's promise to run pools only under its lease (agent/core/lease/node_lease.h).
+struct LeaseTerms {
+  std::chrono::milliseconds over{};  // from a decided claim until the lease has expired
+  std::uint64_t arbiter = 0;         // mailbox_digest() or quorum_digest()
+  bool operator==(const LeaseTerms&) const = default;
+};
+// What a node that boots alone must know about its partner.
+struct PairRecord {
+  bool same_rules = false;            // the partner publishes the status extension, and so keeps the rules of 0.5.0
+  bool signs_tested = false;          // both nodes' signs of life on the reserved disks have worked
+  std::optional<LeaseTerms> bound{};  // this node's promise
+  std::optional<LeaseTerms> armed{};  // the partner's promise
+  std::uint64_t obeyed_instance = 0;  // the newest decision on the node slot that this node has acted on
+  bool operator==(const PairRecord&) const = default;
+};
 struct DurableState {
   BootId boot_id;  // the boot that wrote this; after a reboot nothing is held
   std::vector<PoolDurable> pools;
   Inhibitions inhibitions{};
   std::vector<FenceStamp> fences{};  // oldest first, at most kFencesKept
   StandbyDirectives standby{};
+  PairRecord pair{};
   bool operator==(const DurableState&) const = default;
 };
 

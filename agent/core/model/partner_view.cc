@@ -1,9 +1,11 @@
 #include "agent/core/model/partner_view.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "agent/core/arbiter/lease.h"
+#include "agent/core/model/status_extension.h"
 #include "ccm/base/check.h"
 
 namespace hapair::agent {
@@ -102,6 +104,14 @@ void read_pool_fields(const ccm::AgentBlockLayout& block, std::size_t entry, Par
   pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
 
+PublishedLease read_lease(std::uint16_t flags) {
+  using Layout = StatusExtensionLayout;
+  return {.offered = (flags & Layout::kLeaseOffered) != 0,
+          .bound = (flags & Layout::kLeaseBound) != 0,
+          .armed = (flags & Layout::kLeaseArmed) != 0,
+          .wants_acknowledgment = (flags & Layout::kWantsAcknowledgment) != 0};
+}
+
 void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) {
   block.flags |= kFlagExtended;
   set_node_field(block, NodeField::fence_wait_ms, static_cast<std::uint32_t>(view.fence_timing.wait.count()));
@@ -195,7 +205,8 @@ bool may_run(const PartnerPool& pool) {
   return true;
 }
 
-std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools) {
+std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools,
+                                      const ccm::AgentExtensionLayout& extension) {
   if (block.serial == 0 || block.pool_count > ccm::kMaxPools ||
       block.node_state > static_cast<std::uint8_t>(NodeState::maintenance) ||
       block.lease_over_ms > static_cast<std::uint64_t>(kLongestLeaseOver.count())) {
@@ -220,11 +231,20 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.mailbox = block.mailbox;
   view.extended = (block.flags & kFlagExtended) != 0;
   if (view.extended) read_node_fields(block, view);
+  const auto more = std::bit_cast<StatusExtensionLayout>(extension);
+  view.has_extension = more.version != 0;
+  if (view.has_extension) view.lease = read_lease(more.flags);
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     auto entry = read_entry(block.pools[i], view.replicates);
     if (!entry) return std::nullopt;
     if (view.extended) read_pool_fields(block, i, *entry);
+    if (view.has_extension) {
+      const PoolExtensionLayout& pool = more.pools[i];
+      if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
+      entry->full_digests = {pool.settings_digest, pool.usage_digest};
+      entry->ballot_epoch = Epoch(pool.ballot_epoch);
+    }
     const std::string_view name = ccm::name_in(block.pools[i].name);
     const auto known = std::ranges::find(pools, name, &PoolName::view);
     if (known != pools.end()) {
@@ -280,6 +300,21 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
     }
   }
   return block;
+}
+
+ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
+  using Layout = StatusExtensionLayout;
+  Layout layout{};
+  layout.version = kExtensionVersion;
+  if (view.lease.offered) layout.flags |= Layout::kLeaseOffered;
+  if (view.lease.bound) layout.flags |= Layout::kLeaseBound;
+  if (view.lease.armed) layout.flags |= Layout::kLeaseArmed;
+  if (view.lease.wants_acknowledgment) layout.flags |= Layout::kWantsAcknowledgment;
+  for (std::size_t i = 0; i < view.pools.size(); ++i) {
+    const PublishedPool& pool = view.pools[i];
+    layout.pools.at(i) = {pool.full_digests.settings, pool.full_digests.usage, pool.ballot_epoch.value(), {}};
+  }
+  return std::bit_cast<ccm::AgentExtensionLayout>(layout);
 }
 
 }  // namespace hapair::agent

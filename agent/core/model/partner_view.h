@@ -43,6 +43,15 @@ enum class NodeState : std::uint8_t {
 };
 std::string_view text_of(NodeState state);
 
+// A node's part in the agreement on leases (agent/core/lease/lease_agreement.h).
+struct PublishedLease {
+  bool offered = false;  // it is bound, and the reader may rely on that
+  bool bound = false;    // without `offered`: it asks the reader to cancel the lease
+  bool armed = false;    // it relies on the reader's lease
+  bool wants_acknowledgment = false;
+  bool operator==(const PublishedLease&) const = default;
+};
+
 struct PartnerPool {
   Epoch epoch;
   Epoch claim;
@@ -66,6 +75,8 @@ struct PartnerPool {
   bool unready = false;  // the partner lacks a disk or program that the pool needs
   bool in_use = false;   // in use on the partner, although hapair did not start it
   PublishedCopy copy{};
+  std::optional<FullDigests> full_digests{};  // this and the next field are from the extension
+  Epoch ballot_epoch{};
 };
 
 // True if the partner requests the pool.
@@ -103,12 +114,15 @@ struct PartnerView {
   bool shows_life = false;        // it writes signs of life to the disks during a silence (DiskSigns)
   bool replicates = false;        // it has replicated pools, and can read PublishedCopy
   bool bound_by_witness = false;  // the promise of CopyLeases
+  bool has_extension = false;     // false before hapair 0.5.0
+  PublishedLease lease{};
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
 
 // Parses the partner's block. Empty if it has published none yet, or a field is invalid.
-std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools);
+std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools,
+                                      const ccm::AgentExtensionLayout& extension = {});
 
 struct PublishedPool {
   PoolName name;
@@ -131,6 +145,8 @@ struct PublishedPool {
   Settings unsynced = 0;
   bool in_use = false;
   PublishedCopy copy{};  // must be empty for a partner that does not replicate, or it would reject the status
+  FullDigests full_digests{};
+  Epoch ballot_epoch{};
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -153,6 +169,7 @@ struct PublishedView {
   bool shows_life = false;
   bool replicates = false;
   bool bound_by_witness = false;
+  PublishedLease lease{};
   bool operator==(const PublishedView&) const = default;
 };
 
@@ -177,5 +194,6 @@ void set_node_field(ccm::AgentBlockLayout& block, NodeField word, std::uint32_t 
 
 ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t serial, std::uint64_t run_id,
                                   std::uint64_t config_hash, std::uint64_t saw_serial, std::uint64_t saw_run_id);
+ccm::AgentExtensionLayout write_extension(const PublishedView& view);
 
 }  // namespace hapair::agent

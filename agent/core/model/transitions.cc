@@ -63,10 +63,10 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the partner does not hold it; asking for confirmation before starting it"},
     {S::unsettled, E::partner_vacant, G::cluster_decides, S::elsewhere, "no node holds it; the cluster will place it"},
     {S::unsettled, E::partner_vacant, G::always, S::elsewhere, "no node holds it, and this node is not to start it"},
-    {S::unsettled, E::partner_down, G::heard_may_take, S::claiming,
+    {S::unsettled, E::still_owned, G::may_take, S::acquiring,
+     "this node has kept it, so the partner need not be asked"},
+    {S::unsettled, E::partner_down, G::may_claim, S::claiming,
      "the partner went down before the owner was agreed; claiming it"},
-    {S::unsettled, E::partner_down, G::alone_may_take, S::claiming,
-     "the partner has not been heard, and its power reads off; claiming it"},
     {S::unsettled, E::operator_takeover, G::always, S::claiming,
      "takeover requested by an operator, without contact with the partner"},
     {S::unsettled, E::operator_force, G::always, S::claiming, "forced takeover requested by an operator"},
@@ -90,6 +90,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::asking, E::evacuate, G::always, S::unsettled, "another pool cannot be stopped, so this node starts nothing"},
 
     {S::elsewhere, E::partner_released, G::may_take, S::acquiring, "the partner stopped and released it"},
+    {S::elsewhere, E::still_owned, G::may_take, S::acquiring,
+     "this node has kept it, so the partner need not be asked"},
     {S::elsewhere, E::partner_down, G::automatic_may_take, S::claiming, "the partner appears to be down; claiming it"},
     {S::elsewhere, E::partner_stuck, G::automatic_may_take, S::claiming,
      "the partner cannot stop it and asks to be fenced; claiming it"},
@@ -133,7 +135,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::claiming, E::not_durable, G::always, S::elsewhere,
      "the claim could not be written to disk; takeover abandoned"},
     {S::claiming, E::reboot_proved, G::always, S::acquiring,
-     "the partner reported a new boot ID after the claim was written; no fencing needed"},
+     "the partner has reported a new boot ID; no fencing needed"},
     {S::claiming, E::partner_back, G::always, S::elsewhere,
      "the partner no longer appears to be down; claim withdrawn before fencing"},
 
@@ -145,7 +147,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "the partner obeyed the poison order and gave the pool up"},
     {S::fencing, E::fence_confirmed, G::always, S::acquiring, "the partner is confirmed down"},
     {S::fencing, E::reboot_proved, G::always, S::acquiring,
-     "the partner reported a new boot ID after the claim was written; no fencing needed"},
+     "the partner has reported a new boot ID; no fencing needed"},
     {S::fencing, E::cluster_vouches, G::always, S::acquiring,
      "the cluster promoted it, so it was stopped on the partner or that node was fenced"},
     {S::fencing, E::lease_expired, G::always, S::acquiring,
@@ -157,6 +159,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::acquiring, E::durable, G::stop_wanted, S::unsettled, kStopWanted},
     {S::acquiring, E::durable, G::always, S::starting, "the new epoch is on disk; starting resources"},
     {S::acquiring, E::poisoned, G::always, S::unsettled, "the partner sent a poison order; start cancelled"},
+    {S::acquiring, E::lease_lost, G::always, S::stopping, "this node's lease has ended; start cancelled"},
     {S::acquiring, E::not_durable, G::always, S::elsewhere,
      "the new epoch could not be written to disk; start cancelled"},
 
@@ -194,8 +197,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::stopping, E::all_stopped, G::was_superseded, S::elsewhere, "stopped; the partner owns it"},
     {S::stopping, E::all_stopped, G::was_poisoned, S::unsettled,
      "stopped by the poison order; it is not released, and needs a new permit to start here"},
-    {S::stopping, E::all_stopped, G::was_stopped, S::unsettled,
-     "stopped on request; a new start needs the partner's agreement or proof that it is down"},
+    {S::stopping, E::all_stopped, G::was_stopped, S::unsettled, "stopped on request; it stays this node's"},
     {S::stopping, E::all_stopped, G::lease_may_return, S::probing,
      "stopped but still owned by this node; waiting for a lease or the partner's agreement"},
     {S::stopping, E::all_stopped, G::taker_is_deaf, S::probing,
@@ -204,6 +206,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "stopped; the owner is unknown until the partner reports"},
     {S::stopping, E::all_stopped, G::retries_here, S::probing,
      "stopped; the partner cannot take it, so this node keeps it and tries again"},
+    {S::stopping, E::all_stopped, G::partner_proven_down, S::unsettled,
+     "stopped; the partner is down, so it is not released"},
     {S::stopping, E::all_stopped, G::always, S::releasing, "all resources stopped"},
     {S::stopping, E::stop_failed, G::always, S::failed, "a resource failed to stop, so the pool cannot be released"},
 
@@ -245,6 +249,7 @@ struct IgnoredGroup {
 
 constexpr const char* kNothingAsked = "no release request is pending in this state";
 constexpr const char* kNoLease = "the pool does not run here under a lease, and no claim is committed";
+constexpr const char* kSameAsDown = "the reboot counts as partner-down in this state";
 constexpr const char* kNoClaim = "this node has no claim on the pool";
 constexpr const char* kNotUnderWay = "no such action is in progress in this state";
 constexpr const char* kLevel = "the partner's status is evaluated again in the next state";
@@ -267,7 +272,7 @@ const IgnoredGroup kIgnored[] = {
     {S::requesting, {E::lease_lost, E::lease_expired}, kNoLease},
     {S::claiming, {E::lease_lost, E::lease_expired}, kNoLease},
     {S::fencing, {E::lease_lost}, kNoLease},
-    {S::acquiring, {E::lease_lost, E::lease_expired}, kNoLease},
+    {S::acquiring, {E::lease_expired}, kNoLease},
     {S::stopping, {E::lease_lost}, "the pool is already stopping; the watchdog resets the node if that fails"},
     {S::failed, {E::lease_lost}, "the stop failed, so the watchdog resets the node"},
     {S::releasing, {E::lease_lost, E::lease_expired}, kNoLease},
@@ -321,16 +326,16 @@ const IgnoredGroup kIgnored[] = {
     {S::failed, {E::partner_vetoes}, kNothingAsked},
 
     {S::probing, {E::partner_rebooted, E::reboot_proved}, "the partner's status is evaluated again in the next state"},
-    {S::unsettled, {E::partner_rebooted}, "a node that has just booted asks its partner once that is up"},
-    {S::asking, {E::partner_rebooted}, "the partner's hapaird answers once it is up"},
-    {S::claiming, {E::partner_rebooted}, "only a status read after the claim was written counts"},
-    {S::fencing, {E::partner_rebooted}, "only a status read after the claim was written counts"},
+    {S::unsettled, {E::partner_rebooted}, kSameAsDown},
+    {S::asking, {E::partner_rebooted}, kSameAsDown},
+    {S::claiming, {E::partner_rebooted}, "the pool is claimed already"},
+    {S::fencing, {E::partner_rebooted}, "the pool is claimed already"},
     {S::acquiring, {E::partner_rebooted}, "this node already has its proof"},
     {S::starting, {E::partner_rebooted}, "this node already holds the pool"},
     {S::serving, {E::partner_rebooted}, "this node already holds the pool"},
     {S::stopping, {E::partner_rebooted}, "the current action finishes first"},
     {S::releasing, {E::partner_rebooted}, "the current action finishes first"},
-    {S::released, {E::partner_rebooted}, "the partner may have taken the pool; it is asked once its hapaird is up"},
+    {S::released, {E::partner_rebooted}, kSameAsDown},
     {S::failed, {E::partner_rebooted}, kStopFirst},
     {S::unsettled, {E::reboot_proved}, kNotUnderWay},
     {S::asking, {E::reboot_proved}, kNotUnderWay},
@@ -488,7 +493,7 @@ const IgnoredGroup kIgnored[] = {
 
 // Events that follow from a lasting condition and have rows in few states. Every other state ignores them.
 constexpr std::array kRecoveryEvents{E::retry_stop,   E::roll_back,     E::evacuate, E::partner_stuck, E::partner_able,
-                                     E::network_lost, E::operator_stop, E::standby,  E::copy_lost};
+                                     E::network_lost, E::operator_stop, E::standby,  E::copy_lost,     E::still_owned};
 
 bool has_row(S state, E event) {
   return std::ranges::any_of(kTransitions,
@@ -642,6 +647,8 @@ std::string_view text_of(PoolEvent event) {
       return "standby";
     case E::copy_lost:
       return "copy-lost";
+    case E::still_owned:
+      return "still-owned";
   }
   return "unknown";
 }
@@ -692,10 +699,10 @@ std::string_view text_of(Guard guard) {
       return "the cluster decides";
     case G::clusters_to_give:
       return "the cluster wants it there";
-    case G::heard_may_take:
-      return "partner was heard, and may take";
-    case G::alone_may_take:
-      return "partner reads off, and may take";
+    case G::may_claim:
+      return "may claim";
+    case G::partner_proven_down:
+      return "the partner is proven down";
     case G::retries_here:
       return "retries here";
     case G::retry_awaited:

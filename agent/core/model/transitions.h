@@ -17,7 +17,7 @@ enum class PoolState : std::uint8_t {
   asking = 2,      // asks the partner to confirm that it neither holds nor claims it
   elsewhere = 3,   // the partner owns it
   requesting = 4,  // asks the partner to release it, until the release or a timeout
-  claiming = 5,    // the claim is being written; for a rebooted partner, also until its next page proves the reboot
+  claiming = 5,    // the claim is being written
   fencing = 6,     // the claim is durable; waits for proof that the partner has stopped
   acquiring = 7,   // has a permit; the new epoch is being written
   starting = 8,
@@ -43,7 +43,7 @@ enum class PoolEvent : std::uint8_t {
   superseded,        // the partner runs it at a higher epoch than this node's
   partner_down,      // the verdict allows a takeover, and has lasted for its timeout
   partner_rebooted,  // the partner has rebooted since it held the pool
-  reboot_proved,     // a page read after the claim was durable confirms the reboot
+  reboot_proved,     // the claim is durable, and that reboot is its proof
   poisoned,          // the partner has told this node to stop every pool (PoisonHandler)
   partner_back,      // the verdict no longer supports the claim: the partner is back, or its state is unknown
   durable,           // the write that this pool waited for is on disk
@@ -76,8 +76,9 @@ enum class PoolEvent : std::uint8_t {
   operator_stop,  // an operator has stopped the pool, or a reload removes it
   standby,        // this node is in standby, and the partner can take the pool
   copy_lost,      // only the partner's copy is current
+  still_owned,    // this node has kept it through a stop, and the partner cannot be asked
 };
-inline constexpr std::uint8_t kPoolEvents = 45;
+inline constexpr std::uint8_t kPoolEvents = 46;
 std::string_view text_of(PoolEvent event);
 
 // A transition's condition. PoolMachine takes the first row whose guard holds.
@@ -104,8 +105,8 @@ enum class Guard : std::uint8_t {
   clusters_held,     // held_here, and Pacemaker places the pools
   cluster_decides,   // Pacemaker places the pools
   clusters_to_give,  // Pacemaker wants it elsewhere, and only the record says that it is this node's
-  heard_may_take,    // automatic_may_take, and the partner's status was seen (no boot into a split)
-  alone_may_take,    // automatic_may_take, and the partner's power reads off after the startup wait
+  may_claim,         // automatic_may_take, and this node has met its partner, or can do without
+  partner_proven_down,
   retries_here,      // it failed here, and the partner cannot take it
   retry_awaited,     // it is stopped, and is retried after a pause
   stop_wanted,       // see PoolEvent::operator_stop

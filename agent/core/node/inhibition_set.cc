@@ -10,7 +10,7 @@ InhibitionSet::InhibitionSet(const EngineConfig& config, Outbox& out, const Life
     : config_(config), out_(out), lifecycle_(lifecycle), store_(store) {}
 
 const Inhibition& InhibitionSet::set(Instant now, Inhibited what, std::string_view by, std::string_view reason,
-                                     WallTime length) {
+                                     WallTime length, HoldCause cause) {
   const WallTime wall = lifecycle_.wall(now);
   return edit(what) = {.on = true,
                        .since = wall,
@@ -18,7 +18,8 @@ const Inhibition& InhibitionSet::set(Instant now, Inhibited what, std::string_vi
                        .until = wall + length,
                        .ends = now + length,
                        .by = std::string(by.substr(0, kByBytes)),
-                       .reason = std::string(reason.substr(0, kReasonBytes))};
+                       .reason = std::string(reason.substr(0, kReasonBytes)),
+                       .cause = cause};
 }
 
 void InhibitionSet::set_by_agent(Instant now, Inhibited what, std::string_view reason) {

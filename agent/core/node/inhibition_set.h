@@ -23,7 +23,8 @@ class InhibitionSet {
   InhibitionSet(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, OwnershipStore& store);
 
   // A zero `length` means no time limit.
-  const Inhibition& set(Instant now, Inhibited what, std::string_view by, std::string_view reason, WallTime length);
+  const Inhibition& set(Instant now, Inhibited what, std::string_view by, std::string_view reason, WallTime length,
+                        HoldCause cause = HoldCause::operator_);
   // Sets an inhibition without a time limit on hapaird's own behalf. An existing unlimited one is kept.
   void set_by_agent(Instant now, Inhibited what, std::string_view reason);
   void end(Instant now, const msg::InhibitionEnded& end);

@@ -17,8 +17,6 @@ class Lifecycle {
  public:
   // Why the node takes no action.
   enum class Offline : std::uint8_t { no, record_unusable, pool_dropped };
-  // How long to wait for the partner after starting. After a power failure, it may boot later than this node.
-  static constexpr Duration kPartnerWait = std::chrono::seconds(30);
 
   void begin_step(Instant now) { last_step_ = now; }
   void set_wall(Instant now, WallTime wall) {
@@ -47,8 +45,6 @@ class Lifecycle {
   [[nodiscard]] bool keeps_pools() const { return keeps_pools_; }
   [[nodiscard]] const std::string& offline_reason() const { return offline_reason_; }
   [[nodiscard]] Instant started_at() const { return started_at_.value_or(Instant()); }
-  // After this time, the pools of a partner that was never heard are taken over if its power reads off.
-  [[nodiscard]] Instant partner_wait_ends() const { return started_at() + kPartnerWait; }
   [[nodiscard]] Instant shutdown_at() const { return shutdown_at_.value_or(Instant()); }
   [[nodiscard]] Instant last_step() const { return last_step_; }
   [[nodiscard]] WallTime wall(Instant now) const {

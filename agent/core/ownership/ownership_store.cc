@@ -5,12 +5,13 @@
 
 namespace hapair::agent {
 
-OwnershipStore::OwnershipStore(const EngineConfig& config) : self_(config.self) {
+OwnershipStore::OwnershipStore(const EngineConfig& config) : self_(config.self), kept_(config.pools.size()) {
   for (const PoolPlan& pool : config.pools) wanted_.pools.emplace_back().pool = pool.name;
   durable_ = wanted_;
 }
 
-std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableState>& found, const BootId& boot_id) {
+std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableState>& found, const BootId& boot_id,
+                                                   const std::vector<KeptPool>& kept) {
   boot_id_ = boot_id;
   if (!found) return {};
   const bool same_boot = found->boot_id == boot_id;
@@ -18,19 +19,22 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
   for (const PoolDurable& entry : found->pools) {
     const auto it = std::ranges::find(wanted_.pools, entry.pool, &PoolDurable::pool);
     if (it == wanted_.pools.end()) {
-      if (same_boot && entry.leased) dropped = entry.pool;
+      if (same_boot && (entry.leased || (entry.held && found->pair.bound))) dropped = entry.pool;
       if (same_boot && entry.held) unlisted_ = entry.pool;
       dirty_ |= entry.directive != Directive{};  // so that a re-added pool has no old directive
       continue;
     }
     *it = entry;
     it->held = entry.held && same_boot;
+    it->partner_boot = BootId();
+    dirty_ |= entry.partner_boot.known() && same_boot;
+    if (const KeptPool stopped{entry.pool, entry.epoch}; same_boot && std::ranges::count(kept, stopped) > 0)
+      kept_[static_cast<std::size_t>(it - wanted_.pools.begin())] = stopped;
     if (std::exchange(it->resets.requested, false) && !same_boot)
       it->resets = {.count = std::min<std::uint8_t>(entry.resets.count + 1, ResetRecord::kLimit)};
     // While this node was down, the partner may have taken the pool without its consent.
     if (!same_boot) {
       it->earlier_boot = true;
-      it->partner_boot = BootId();
       it->leased = false;
       it->armed = Epoch();
       it->lease_over = {};
@@ -44,21 +48,37 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
   wanted_.inhibitions = found->inhibitions;
   wanted_.fences = found->fences;
   wanted_.standby = found->standby;
+  wanted_.pair = found->pair;
   durable_ = wanted_;
   return {};
 }
 
 void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
-  edit(pool) = {.pool = wanted(pool).pool,
-                .epoch = epoch,
-                .owner = self_,
-                .claim = {},
-                .partner_boot = {},
-                .held = true,
-                .directive = wanted(pool).directive,
-                .unsynced = wanted(pool).unsynced,
-                .resets = wanted(pool).resets,
-                .agreed_usage = wanted(pool).agreed_usage};
+  PoolDurable& record = edit(pool);
+  // The lease of an older pair belongs to one ownership.
+  if (record.owner != self_ || record.epoch != epoch) {
+    record.leased = false;
+    record.armed = {};
+    record.lease_over = {};
+    record.mailbox = 0;
+  }
+  record.epoch = epoch;
+  record.owner = self_;
+  record.claim = {};
+  record.held = true;
+  record.released = record.earlier_boot = false;
+  kept_[pool].reset();
+}
+
+void OwnershipStore::keep(PoolIndex pool) {
+  if (!wanted(pool).held) return;
+  kept_[pool] = {wanted(pool).pool, wanted(pool).epoch};
+  edit(pool).held = false;
+}
+
+void OwnershipStore::give_up(PoolIndex pool) {
+  if (wanted(pool).held) edit(pool).held = false;
+  kept_[pool].reset();
 }
 
 void OwnershipStore::roll_back(PoolIndex pool) {
@@ -68,11 +88,13 @@ void OwnershipStore::roll_back(PoolIndex pool) {
   wanted_.pools[pool].unsynced = before.unsynced;
   wanted_.pools[pool].resets = before.resets;
   wanted_.pools[pool].agreed_usage = before.agreed_usage;
+  wanted_.pools[pool].in_sync_at = before.in_sync_at;
   wanted_.pools[pool].held = false;  // the record on disk may predate the last stop
 }
 
 void OwnershipStore::release(PoolIndex pool) {
   PoolDurable& record = edit(pool);
+  kept_[pool].reset();
   record.released = true;
   record.held = false;
   record.earlier_boot = false;
@@ -109,6 +131,7 @@ OwnershipStore::Write OwnershipStore::on_failed(Instant now, std::uint64_t gener
     doubtful_ |= failed.held && !durable(i).held;
     doubtful_ |= failed.armed.value() != 0 && durable(i).armed.value() == 0;
   }
+  doubtful_ |= !untouched && in_flight_->state.pair.armed && !durable_.pair.armed;
   in_flight_.reset();
   dirty_ = true;
   return std::exchange(retry_at_, now + kRetry) ? Write::same_health : Write::health_changed;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "agent/core/model/boot_memory.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/model.h"
@@ -23,15 +24,21 @@ class OwnershipStore {
 
   // Takes the record that was found at the start. Fails with the name of a pool that runs under a lease but is missing
   // from the configuration.
-  std::expected<void, PoolName> load(const std::optional<DurableState>& found, const BootId& boot_id);
+  std::expected<void, PoolName> load(const std::optional<DurableState>& found, const BootId& boot_id,
+                                     const std::vector<KeptPool>& kept = {});
 
   PoolDurable& edit(PoolIndex pool) { return changed().pools[pool]; }
   Inhibitions& edit_inhibitions() { return changed().inhibitions; }
   std::vector<FenceStamp>& edit_fences() { return changed().fences; }
   StandbyDirectives& edit_standby() { return changed().standby; }
+  PairRecord& edit_pair() { return changed().pair; }
   void acquire(PoolIndex pool, Epoch epoch);
+  // The pool is stopped. If this node held it, it stays its own.
+  void keep(PoolIndex pool);
+  // Ends the possession without a release, so the next start needs a new permit.
+  void give_up(PoolIndex pool);
   void release(PoolIndex pool);
-  // Stops counting on the partner's lease.
+  // Stops counting on an older partner's lease.
   void disarm(PoolIndex pool);
   void roll_back(PoolIndex pool);
 
@@ -53,6 +60,12 @@ class OwnershipStore {
   }
   // The pool may run here only under a lease.
   [[nodiscard]] bool leased(PoolIndex pool) const { return wanted(pool).leased || durable(pool).leased; }
+
+  // Whether some version of the record that may be on disk relies on the partner's lease.
+  [[nodiscard]] bool may_be_armed() const {
+    return wanted_.pair.armed || durable_.pair.armed || (in_flight_ && in_flight_->state.pair.armed) || doubtful_;
+  }
+  [[nodiscard]] const std::optional<KeptPool>& kept(PoolIndex pool) const { return kept_[pool]; }
 
   [[nodiscard]] const BootId& boot_id() const { return boot_id_; }
   // A pool that was started here in this boot but is missing from the configuration; otherwise empty.
@@ -78,6 +91,7 @@ class OwnershipStore {
   PoolName unlisted_;
   DurableState wanted_;
   DurableState durable_;
+  std::vector<std::optional<KeptPool>> kept_;
   std::optional<PersistRequest> in_flight_;
   std::uint64_t generation_ = 0;
   std::optional<Instant> retry_at_;

@@ -1,6 +1,7 @@
 #include "agent/core/ownership/permit.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/messages/proof_text.h"
@@ -11,6 +12,27 @@ namespace {
 // Returns an epoch above all that either node has seen for the pool.
 Epoch next_epoch(const PoolDurable& mine, const PartnerPool& partner, Epoch known) {
   return std::max({mine.epoch, mine.claim, partner.epoch, partner.claim, known}).next();
+}
+
+Epoch epoch_of_claim(const PoolDurable& durable, Epoch known) {
+  return known < durable.claim ? durable.claim : known.next();
+}
+
+PermitKind kind_of(ProofSource source) {
+  switch (source) {
+    case ProofSource::reboot:
+      return PermitKind::rebooted;
+    case ProofSource::shutdown:
+      return PermitKind::released;
+    case ProofSource::lease:
+      return PermitKind::expired;
+    case ProofSource::fence:
+    case ProofSource::operator_:
+    case ProofSource::access:
+    case ProofSource::reservation:
+      break;
+  }
+  return PermitKind::fenced;
 }
 
 }  // namespace
@@ -54,25 +76,25 @@ std::optional<TakeoverPermit> TakeoverPermit::from_consent(const PoolDurable& mi
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known), msg::consent_proof(channel));
 }
 
-std::optional<TakeoverPermit> TakeoverPermit::from_fence(const PoolDurable& durable, const FenceReport& report,
-                                                         Epoch known) {
-  if (report.result != FenceResult::confirmed || durable.claim.value() == 0) return std::nullopt;
-  const Epoch epoch = known < durable.claim ? durable.claim : known.next();
-  return TakeoverPermit(PermitKind::fenced, durable.pool, epoch, msg::fence_proof(report));
+std::optional<TakeoverPermit> TakeoverPermit::from_proof(const PoolDurable& durable, const DownProof& proof,
+                                                         Epoch known, Instant now) {
+  if (durable.claim.value() == 0) return std::nullopt;
+  const bool recent = now - proof.at < std::chrono::seconds(1);
+  return TakeoverPermit(kind_of(proof.source), durable.pool, epoch_of_claim(durable, known),
+                        recent ? proof.text : msg::earlier_proof(proof.text, now - proof.at));
 }
 
-bool rebooted_since(const PoolDurable& durable, const NodeName& partner, const heartbeat::Sighting& seen) {
-  const bool was_there = durable.owner == partner && durable.partner_boot.known();
-  const bool another_boot = seen.boot_id.known() && seen.boot_id != durable.partner_boot;
-  return was_there && another_boot && (ccm::before_storage(seen.phase) || seen.phase == ccm::BootPhase::panicked);
+std::optional<TakeoverPermit> TakeoverPermit::from_poison(const PoolDurable& durable, const FenceReport& report,
+                                                          Epoch known) {
+  if (report.result != FenceResult::confirmed || !report.by_partner || durable.claim.value() == 0) return std::nullopt;
+  return TakeoverPermit(PermitKind::fenced, durable.pool, epoch_of_claim(durable, known), msg::fence_proof(report));
 }
 
-std::optional<TakeoverPermit> TakeoverPermit::from_reboot(const PoolDurable& durable, const NodeName& partner,
-                                                          const heartbeat::Sighting& seen, Instant claimed_at) {
-  const bool claimed = durable.claim.value() != 0 && seen.when > claimed_at;
-  if (!claimed || !rebooted_since(durable, partner, seen)) return std::nullopt;
-  return TakeoverPermit(PermitKind::rebooted, durable.pool, durable.claim,
-                        msg::reboot_proof(durable.partner_boot, seen));
+std::optional<TakeoverPermit> TakeoverPermit::from_kept(const PoolDurable& record, const KeptPool& kept,
+                                                        const NodeName& self) {
+  if (kept != KeptPool{record.pool, record.epoch} || record.owner != self || record.released || record.earlier_boot)
+    return std::nullopt;
+  return TakeoverPermit(PermitKind::held, record.pool, record.epoch, msg::possession_proof(record.epoch));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& durable, const NodeName& partner,

@@ -7,27 +7,23 @@
 #include <string_view>
 
 #include "agent/core/arbiter/quorum_lease.h"
+#include "agent/core/model/boot_memory.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/ownership_slot.h"
-#include "heartbeat/sighting.h"
 
 namespace hapair::agent {
 
 enum class PermitKind : std::uint8_t {
   released,  // the owner has stopped and released the pool, or confirms that it neither holds nor claims it
   fenced,    // a fence device confirmed that the partner is down
-  rebooted,  // after the claim was durable, the partner was seen in a new boot, before its storage started
+  rebooted,  // the partner was seen in a new boot, before its storage started
   held,      // no takeover: this node has held it without interruption in this boot
   ordered,   // Pacemaker promoted it here while the partner is unreachable, so it has stopped or fenced the partner
   expired,   // the owner's lease must have expired since this node's claim was decided, or since it had quorum alone
 };
 std::string_view text_of(PermitKind kind);
-
-// True if the partner, which held the pool according to `durable`, is seen in a new boot before its storage has
-// started.
-bool rebooted_since(const PoolDurable& durable, const NodeName& partner, const heartbeat::Sighting& seen);
 
 class TakeoverPermit {
  public:
@@ -43,31 +39,13 @@ class TakeoverPermit {
                                                     const PartnerView& view, std::uint64_t own_run_id,
                                                     std::uint64_t asked_serial, std::string_view channel = {});
 
-  // `durable` is the record on disk, which must have held the claim before the fence was requested. `known` is the
-  // partner's highest epoch. If it was switched off, that includes its claims, because it may have taken the pool just
-  // before.
-  static std::optional<TakeoverPermit> from_fence(const PoolDurable& durable, const FenceReport& report,
-                                                  Epoch known = {});
+  // `durable` is the record on disk, with the claim. `known` is the partner's highest epoch. It includes its claims,
+  // because it may have taken the pool just before it went down.
+  static std::optional<TakeoverPermit> from_proof(const PoolDurable& durable, const DownProof& proof, Epoch known,
+                                                  Instant now);
 
-  // `durable` is the record on disk, with the claim and the boot in which the partner held the pool. `seen` is an
-  // authenticated page that was read after the claim became durable (`claimed_at`).
-  //
-  // Why no fence is needed:
-  //   1. A new boot ID shows that the kernel which ran the pool is gone, with all that it started. A new incarnation
-  //      would not, because ccmd can restart on a serving node.
-  //   2. In its new boot the partner holds nothing (from_possession is bound to the boot ID), so it needs a permit.
-  //   3. It cannot get one. A release needs this node's offer, but the record names the partner as owner. A disclaimer
-  //      needs this node's answer, which Publisher gives only after recording that boot as `partner_boot`; the boot ID
-  //      is then no longer new. After a fence, this node would be off. A reboot proof needs an older boot of this node
-  //      in the partner's record.
-  //   4. This node forgets `partner_boot` when it reboots, so nothing relies on older knowledge.
-  //   5. The partner's phase is one in which it may not touch a shared disk. This is a second safeguard; steps 1 to 4
-  //      hold in any phase. `unknown` does not qualify.
-  //   6. `panicked` qualifies. A crash kernel publishes it under its own boot ID, so the old kernel and its programs no
-  //      longer run. Only writes that were queued in an adapter could remain, and the crash kernel has reset the
-  //      devices (reset_devices) seconds before. fence_kdump relies on the same. A fence would also destroy the dump.
-  static std::optional<TakeoverPermit> from_reboot(const PoolDurable& durable, const NodeName& partner,
-                                                   const heartbeat::Sighting& seen, Instant claimed_at);
+  // The partner has obeyed a poison order, and keeps running. `durable` held the claim before the order was given.
+  static std::optional<TakeoverPermit> from_poison(const PoolDurable& durable, const FenceReport& report, Epoch known);
 
   // For arbiter pacemaker. `durable` is the record on disk, with the claim. `not_heard` is the verdict that prevents
   // asking the partner.
@@ -82,8 +60,12 @@ class TakeoverPermit {
   static std::optional<TakeoverPermit> from_possession(const DurableState& durable, const PoolName& pool,
                                                        const NodeName& self, const BootId& boot_id);
 
-  // `durable` is the record on disk, with the claim and the owner's lease terms. The mailbox disks decided for this
-  // node at or before `decided_at`, after the claim was durable. The argument is in agent/core/arbiter/lease.h.
+  // The same for a pool that was stopped, and that this node has not given up since (OwnershipStore::keeps).
+  static std::optional<TakeoverPermit> from_kept(const PoolDurable& record, const KeptPool& kept, const NodeName& self);
+
+  // For an older partner: `durable` is the record on disk, with the claim and the owner's lease terms. The mailbox
+  // disks decided for this node at or before `decided_at`, after the claim was durable. The argument is in
+  // agent/core/arbiter/lease.h.
   static std::optional<TakeoverPermit> from_expiry(const PoolDurable& durable, const NodeName& partner,
                                                    const ccm::OwnershipDecision& decided, Instant decided_at,
                                                    Instant now);

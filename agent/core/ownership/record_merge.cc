@@ -20,6 +20,7 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
   merged.agreed_usage = written.agreed_usage;
   merged.earlier_boot = found.earlier_boot || written.earlier_boot || found.owner != written.owner;
   if (found.armed != written.armed) merged.armed = Epoch();
+  if (found.in_sync_at != written.in_sync_at) merged.in_sync_at.reset();
   if (found.partner_boot != written.partner_boot) merged.partner_boot = BootId();
   return merged;
 }
@@ -29,6 +30,7 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
 DurableState merge_records(const DurableState& found, const DurableState& written) {
   DurableState merged = written;
   if (found.boot_id != written.boot_id) return merged;
+  if (found.pair.armed != written.pair.armed) merged.pair.armed.reset();
   for (const PoolDurable& entry : found.pools) {
     const auto same = std::ranges::find(merged.pools, entry.pool, &PoolDurable::pool);
     if (same != merged.pools.end()) {

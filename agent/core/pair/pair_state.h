@@ -50,7 +50,7 @@ struct PairState {
   PoisonState poison;
   Evacuation evacuation;
   PartnerTracker partner{config, out};
-  CopyLeases copy_leases{config, lifecycle, partner};
+  CopyLeases copy_leases{config, lifecycle, store, partner};
   Copies copies{config, out, store, partner, copy_leases};
   DiskContact contact{out, partner};
   PartnerOwnership ownership{config, store, partner};

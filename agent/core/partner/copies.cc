@@ -1,6 +1,7 @@
 #include "agent/core/partner/copies.h"
 
 #include <utility>
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/messages/copy_messages.h"
 
 namespace hapair::agent {
@@ -12,7 +13,7 @@ bool lags(CopyState state, bool linked) {
 
 }  // namespace
 
-Copies::Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
+Copies::Copies(const EngineConfig& config, Outbox& out, OwnershipStore& store, const PartnerTracker& partner,
                const CopyLeases& leases)
     : config_(config), out_(out), store_(store), partner_(partner), leases_(leases), entries_(config.pools.size()) {
   for (PoolIndex i = 0; i < entries_.size(); ++i)
@@ -28,7 +29,10 @@ void Copies::on_seen(Instant now, const CopySeen& seen) {
     entry.agreement = lost_witness ? Agreement::doubted : Agreement::confirmed;
     entry.stored = true;
     entry.stored_witness = seen.witness_earlier;
+    entry.witness = seen.witness_earlier.witness != 0 ? seen.witness_earlier.witness : seen.witness_earlier.promised_on;
   }
+  const bool failed = is_current(before.state) && seen.state == CopyState::absent && !leaving_;
+  if (failed || seen.state == CopyState::stale) note_in_sync(seen.pool, std::nullopt);
   if (!is_current(seen.state)) entry.agreement = Agreement::doubted;
   if (before.state != seen.state || before.linked != seen.linked)
     out_.log(now, seen.pool, 0, msg::CopyChanged{seen.state, seen.linked});
@@ -43,8 +47,43 @@ void Copies::follow_partner() {
   }
 }
 
-void Copies::store_agreement(PoolIndex pool, const WitnessRecord& witness) {
+// Another witness would not show a ballot that the partner has won on the earlier one.
+void Copies::follow_witness(std::uint64_t digest) {
+  witness_ = digest;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    Entry& entry = entries_[i];
+    if (leases_.applies(i) && digest != 0) {
+      if (other_mailbox(entry.witness, digest)) {
+        entry.agreement = Agreement::doubted;
+        entry.witness = 0;
+      }
+      entry.witness |= digest;
+    }
+    const PublishedCopy theirs = partners(i);
+    if (!leases_.applies(i) || !store_.wanted().pair.armed || theirs.state == CopyState::sole) {
+      note_in_sync(i, std::nullopt);
+    } else if (theirs.linked && theirs.state == CopyState::current && entry.own.linked &&
+               entry.own.state == CopyState::current) {
+      note_in_sync(i, leases_.harmless(i));
+    }
+  }
+}
+
+void Copies::note_in_sync(PoolIndex pool, std::optional<Epoch> at) {
+  if (store_.wanted(pool).in_sync_at != at) store_.edit(pool).in_sync_at = at;
+}
+
+// After a boot, DRBD does not know whether a copy is current. A bound partner cannot have written alone without a
+// ballot, unless it had this copy marked as outdated. A partner that answers will settle it through the link.
+bool Copies::current_by_witness(PoolIndex pool) const {
+  const std::optional<LeaseTerms>& armed = store_.wanted().pair.armed;
+  return store_.wanted(pool).in_sync_at && armed && same_mailbox(armed->arbiter, witness_) && !own(pool).linked &&
+         leases_.read_clean(pool) && (!partner_.responds() || store_.wanted(pool).held);
+}
+
+void Copies::store_agreement(PoolIndex pool, WitnessRecord witness) {
   Entry& entry = entries_[pool];
+  witness.witness = entry.witness;
   const bool agreed = entry.agreement == Agreement::confirmed;
   const WitnessRecord kept = agreed ? witness : WitnessRecord{};
   if (entry.stored != agreed || entry.stored_witness != kept) out_.send(StoreAgreement{pool, agreed, kept});
@@ -60,6 +99,7 @@ PublishedCopy Copies::partners(PoolIndex pool) const {
 bool Copies::eligible(PoolIndex pool) const {
   if (!replicated(pool)) return true;
   if (own(pool).state == CopyState::sole) return partners(pool).state != CopyState::sole;
+  if (own(pool).state == CopyState::unknown) return current_by_witness(pool);
   const Agreement agreement = entries_[pool].agreement;
   return own(pool).state == CopyState::current && (own(pool).in_use || leases_.allows_start(pool)) &&
          (agreement == Agreement::confirmed || (agreement == Agreement::not_heard && store_.wanted(pool).held));

@@ -14,13 +14,17 @@ namespace hapair::agent {
 
 class Copies {
  public:
-  Copies(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
+  Copies(const EngineConfig& config, Outbox& out, OwnershipStore& store, const PartnerTracker& partner,
          const CopyLeases& leases);
 
   void on_seen(Instant now, const CopySeen& seen);
   // Called at every step.
   void follow_partner();
-  void store_agreement(PoolIndex pool, const WitnessRecord& witness);
+  // `digest` identifies the mailbox disks, and is 0 until they are read.
+  void follow_witness(std::uint64_t digest);
+  // A shutdown takes the copies down, which is no failure of their disks.
+  void expect_removal() { leaving_ = true; }
+  void store_agreement(PoolIndex pool, WitnessRecord witness);
 
   [[nodiscard]] bool replicated(PoolIndex pool) const { return config_.pools[pool].replicated; }
   [[nodiscard]] const CopySeen& own(PoolIndex pool) const { return entries_[pool].own; }
@@ -45,14 +49,20 @@ class Copies {
     Agreement agreement = Agreement::not_heard;
     bool stored = false;  // the last StoreAgreement
     WitnessRecord stored_witness;
+    std::uint64_t witness = 0;  // the mailbox disks that would show the partner's ballot
   };
+
+  void note_in_sync(PoolIndex pool, std::optional<Epoch> at);
+  [[nodiscard]] bool current_by_witness(PoolIndex pool) const;
 
   const EngineConfig& config_;
   Outbox& out_;
-  const OwnershipStore& store_;
+  OwnershipStore& store_;
   const PartnerTracker& partner_;
   const CopyLeases& leases_;
   std::vector<Entry> entries_;
+  std::uint64_t witness_ = 0;
+  bool leaving_ = false;
 };
 
 }  // namespace hapair::agent

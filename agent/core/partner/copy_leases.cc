@@ -11,8 +11,9 @@ constexpr Duration kPromiseTime = kCopyLease / 2;
 
 }  // namespace
 
-CopyLeases::CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner)
-    : config_(config), lifecycle_(lifecycle), partner_(partner), entries_(config.pools.size()) {
+CopyLeases::CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const OwnershipStore& store,
+                       const PartnerTracker& partner)
+    : config_(config), lifecycle_(lifecycle), store_(store), partner_(partner), entries_(config.pools.size()) {
   for (PoolIndex i = 0; i < entries_.size(); ++i) entries_[i].bound = applies(i);
 }
 
@@ -27,7 +28,8 @@ void CopyLeases::on_learned(PoolIndex pool, Instant began, const BallotOutcome& 
   if (!applies(pool)) return;
   Entry& entry = entries_[pool];
   const ccm::OwnershipValue& decided = outcome.decided.value;
-  if (!entry.bound || decided.owner == config_.own_side()) entry.harmless = std::max(entry.harmless, decided.epoch);
+  entry.decided = decided.epoch;
+  if (!bound(pool) || decided.owner == config_.own_side()) entry.harmless = std::max(entry.harmless, decided.epoch);
   entry.partner_epoch = outcome.vote && outcome.vote->owner != config_.own_side() ? outcome.vote->epoch : decided.epoch;
   entry.read_at = began;
 }
@@ -42,9 +44,11 @@ void CopyLeases::update(std::uint64_t next_serial) {
     return theirs != nullptr && theirs->copy.linked && theirs->copy.state == CopyState::current;
   };
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
-    if (connected(i)) entries_[i].harmless = std::max(entries_[i].harmless, partner_.pool(i)->epoch);
+    Epoch& harmless = entries_[i].harmless;
+    if (applies(i)) harmless = std::max(harmless, store_.wanted(i).in_sync_at.value_or(Epoch()));
+    if (connected(i)) harmless = std::max({harmless, partner_.pool(i)->epoch, partner_.pool(i)->ballot_epoch});
   }
-  const bool promises = can_promise();
+  const bool promises = !store_.wanted().pair.same_rules && can_promise();
   if (std::exchange(promised_, promises) && !promises) withdrawn_serial_ = next_serial;
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (promised_) {
@@ -53,6 +57,11 @@ void CopyLeases::update(std::uint64_t next_serial) {
       entries_[i].bound = false;
     }
   }
+}
+
+bool CopyLeases::allows_start(PoolIndex pool) const {
+  const std::optional<DownProof>& proof = partner_.proof().get();
+  return !bound(pool) || read_clean(pool) || (clean(pool) && proof && proof->vouches_for_copies);
 }
 
 bool CopyLeases::clean_for(PoolIndex pool, Duration time) const {
@@ -73,7 +82,7 @@ bool CopyLeases::can_promise() const {
 
 void CopyLeases::add_wakeups(Wakeup& wakeup) const {
   for (const Entry& entry : entries_) {
-    if (!entry.bound || !entry.read_at) continue;
+    if (!entry.read_at) continue;
     wakeup.if_ahead(*entry.read_at + kPromiseTime);
     wakeup.if_ahead(*entry.read_at + kCopyLease);
   }

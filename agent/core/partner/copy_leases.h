@@ -20,6 +20,9 @@
 //   3. Every read that begins after the decision shows it (ownership_reader.h).
 //   4. The partner waits for kCopyLease after the decision. By then, every earlier read has expired.
 //
+// With node leases no promise is published. A node is then also bound while its node lease binds it, and the partner
+// publishes the highest harmless epoch.
+//
 // Not covered: a node whose clock stops, as in a paused virtual machine, and the cases in ownership_ballot.h.
 #pragma once
 
@@ -30,6 +33,7 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/wakeup.h"
 #include "agent/core/node/lifecycle.h"
+#include "agent/core/ownership/ownership_store.h"
 #include "agent/core/partner/partner_tracker.h"
 
 namespace hapair::agent {
@@ -39,7 +43,8 @@ inline constexpr Duration kCopyLease = std::chrono::seconds(10);
 
 class CopyLeases {
  public:
-  CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const PartnerTracker& partner);
+  CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const OwnershipStore& store,
+             const PartnerTracker& partner);
 
   void on_seen(const CopySeen& seen);
   // A ballot that began at `began` has shown what is decided.
@@ -52,7 +57,10 @@ class CopyLeases {
 
   [[nodiscard]] bool applies(PoolIndex pool) const { return config_.has_witness() && config_.pools[pool].replicated; }
   [[nodiscard]] bool promised() const { return promised_; }
-  [[nodiscard]] bool allows_start(PoolIndex pool) const { return !entries_[pool].bound || clean_for(pool, kCopyLease); }
+  [[nodiscard]] bool allows_start(PoolIndex pool) const;
+  [[nodiscard]] bool read_clean(PoolIndex pool) const { return clean_for(pool, kCopyLease); }
+  // The highest decision that this hapaird has seen.
+  [[nodiscard]] Epoch decided(PoolIndex pool) const { return entries_[pool].decided; }
   // By the newest read, however old that is.
   [[nodiscard]] bool clean(PoolIndex pool) const { return entries_[pool].partner_epoch <= entries_[pool].harmless; }
   [[nodiscard]] Epoch harmless(PoolIndex pool) const { return entries_[pool].harmless; }
@@ -66,15 +74,20 @@ class CopyLeases {
     bool bound = false;
     bool linked = false;
     Epoch harmless;
+    Epoch decided;
     Epoch partner_epoch;             // the highest that the newest read shows for the partner; may be 0
     std::optional<Instant> read_at;  // when that read began
   };
 
+  [[nodiscard]] bool bound(PoolIndex pool) const {
+    return entries_[pool].bound || (applies(pool) && store_.wanted().pair.bound);
+  }
   [[nodiscard]] bool clean_for(PoolIndex pool, Duration time) const;
   [[nodiscard]] bool can_promise() const;
 
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
+  const OwnershipStore& store_;
   const PartnerTracker& partner_;
   std::vector<Entry> entries_;
   bool promised_ = false;

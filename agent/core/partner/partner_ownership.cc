@@ -1,11 +1,8 @@
 #include "agent/core/partner/partner_ownership.h"
 
 #include "agent/core/model/partner_view.h"
-#include "heartbeat/verdict.h"
 
 namespace hapair::agent {
-
-using heartbeat::Verdict;
 
 PartnerOwnership::PartnerOwnership(const EngineConfig& config, OwnershipStore& store, const PartnerTracker& partner)
     : config_(config), store_(store), partner_(partner) {}
@@ -17,24 +14,13 @@ void PartnerOwnership::follow(PoolIndex pool, PoolState state) {
   const Epoch epoch = std::max(mine.epoch, theirs->epoch);
   const bool known =
       mine.owner == config_.partner && mine.epoch == epoch && !mine.released && !mine.held && !mine.earlier_boot;
-  if (known && mine.partner_boot == partner_.status().boot_id()) return;
+  if (known) return;
+  store_.give_up(pool);
   PoolDurable& record = store_.edit(pool);
   record.owner = config_.partner;
-  record.partner_boot = partner_.status().boot_id();
   record.epoch = epoch;
   record.released = false;
-  record.held = false;
   record.earlier_boot = false;
-}
-
-void PartnerOwnership::note_asking_boot(PoolIndex pool, PoolState state) {
-  const PartnerPool* theirs = partner_.pool(pool);
-  const bool idle = state == PoolState::unsettled || state == PoolState::elsewhere || state == PoolState::requesting;
-  if (!idle || theirs == nullptr || theirs->request != PoolRequest::answer) return;
-  const PoolDurable& record = store_.wanted(pool);
-  const BootId& boot_id = partner_.status().boot_id();
-  if (record.owner != config_.partner || !record.partner_boot.known() || record.partner_boot == boot_id) return;
-  store_.edit(pool).partner_boot = boot_id;
 }
 
 bool PartnerOwnership::partner_holds(PoolIndex pool, PoolState state) const {
@@ -77,25 +63,6 @@ bool PartnerOwnership::partner_claimed(PoolIndex pool) const {
   return mine.owner == config_.self && partner_took(pool) && partner_.pool(pool)->epoch > mine.epoch.next();
 }
 
-bool PartnerOwnership::partner_rebooted(PoolIndex pool) const {
-  const auto& seen = partner_.sighting();
-  return seen && rebooted_since(store_.durable(pool), config_.partner, *seen) &&
-         rebooted_since(store_.wanted(pool), config_.partner, *seen);
-}
-
-bool PartnerOwnership::any_rebooted() const {
-  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
-    if (partner_rebooted(i)) return true;
-  }
-  return false;
-}
-
-bool PartnerOwnership::reboot_awaited(PoolIndex pool) const {
-  const Verdict verdict = partner_.verdict();
-  const bool read = verdict == Verdict::rebooted || verdict == Verdict::panicked || heartbeat::answers(verdict);
-  return read && partner_rebooted(pool);
-}
-
 Epoch PartnerOwnership::known_epoch(PoolIndex pool) const {
   const PartnerPool* theirs = partner_.pool(pool);
   return std::max({store_.wanted(pool).epoch, partner_.status().earlier_epoch(pool), floors_[pool],
@@ -122,17 +89,21 @@ std::optional<TakeoverPermit> PartnerOwnership::consent_permit(PoolIndex pool, s
                                       config_.run_id, asked_serial, partner_.status().channel());
 }
 
-std::optional<TakeoverPermit> PartnerOwnership::reboot_permit(PoolIndex pool, Instant claimed_at) const {
-  if (!partner_.sighting()) return std::nullopt;
-  return TakeoverPermit::from_reboot(store_.durable(pool), config_.partner, *partner_.sighting(), claimed_at);
+std::optional<TakeoverPermit> PartnerOwnership::kept_permit(PoolIndex pool) const {
+  const std::optional<KeptPool>& kept = store_.kept(pool);
+  return kept ? TakeoverPermit::from_kept(store_.wanted(pool), *kept, config_.self) : std::nullopt;
 }
 
-std::optional<TakeoverPermit> PartnerOwnership::fence_permit(PoolIndex pool, const FenceReport& report) const {
-  if (!report.by_partner) return TakeoverPermit::from_fence(store_.durable(pool), report, known_epoch(pool));
-  // A partner that obeyed a poison order keeps running, so ignore the epoch of its claim. If it later proves that
-  // claim, its epoch must not lose to this node's.
+std::optional<TakeoverPermit> PartnerOwnership::proof_permit(Instant now, PoolIndex pool,
+                                                             const DownProof& proof) const {
+  return TakeoverPermit::from_proof(store_.durable(pool), proof, known_epoch(pool), now);
+}
+
+// A partner that obeyed a poison order keeps running, so ignore the epoch of its claim. If it later proves that claim,
+// its epoch must not lose to this node's.
+std::optional<TakeoverPermit> PartnerOwnership::poison_permit(PoolIndex pool, const FenceReport& report) const {
   const PartnerPool* theirs = partner_.pool(pool);
-  return TakeoverPermit::from_fence(
+  return TakeoverPermit::from_poison(
       store_.durable(pool), report,
       std::max({store_.wanted(pool).epoch, floors_[pool], theirs ? theirs->epoch : Epoch()}));
 }

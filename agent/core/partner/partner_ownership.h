@@ -22,8 +22,6 @@ class PartnerOwnership {
 
   // Records that the partner owns the pool, if its status proves that. `state` is the pool's state here.
   void follow(PoolIndex pool, PoolState state);
-  // Records the boot ID under which the partner asks for the pool, so that only a later boot counts as a reboot.
-  void note_asking_boot(PoolIndex pool, PoolState state);
   // The cluster or the witness has seen the pool served at `epoch`.
   void raise_epoch_floor(PoolIndex pool, Epoch epoch) { floors_[pool] = std::max(floors_[pool], epoch); }
 
@@ -34,11 +32,6 @@ class PartnerOwnership {
   [[nodiscard]] bool partner_took(PoolIndex pool) const;
   // True if the partner took the pool from this node without a release.
   [[nodiscard]] bool partner_claimed(PoolIndex pool) const;
-  // The partner held the pool in an earlier boot than the one in which it is seen now.
-  [[nodiscard]] bool partner_rebooted(PoolIndex pool) const;
-  [[nodiscard]] bool any_rebooted() const;
-  // True if the partner's next page will prove its reboot, so no fence is needed.
-  [[nodiscard]] bool reboot_awaited(PoolIndex pool) const;
 
   [[nodiscard]] Epoch known_epoch(PoolIndex pool) const;
   // The result is at most kClaimReach above known_epoch(), so Pacemaker can store an upper bound in advance.
@@ -47,8 +40,9 @@ class PartnerOwnership {
   // The proofs that use the partner's status or a fence. Each is empty while it is incomplete.
   [[nodiscard]] std::optional<TakeoverPermit> release_permit(PoolIndex pool) const;
   [[nodiscard]] std::optional<TakeoverPermit> consent_permit(PoolIndex pool, std::uint64_t asked_serial) const;
-  [[nodiscard]] std::optional<TakeoverPermit> reboot_permit(PoolIndex pool, Instant claimed_at) const;
-  [[nodiscard]] std::optional<TakeoverPermit> fence_permit(PoolIndex pool, const FenceReport& report) const;
+  [[nodiscard]] std::optional<TakeoverPermit> kept_permit(PoolIndex pool) const;
+  [[nodiscard]] std::optional<TakeoverPermit> proof_permit(Instant now, PoolIndex pool, const DownProof& proof) const;
+  [[nodiscard]] std::optional<TakeoverPermit> poison_permit(PoolIndex pool, const FenceReport& report) const;
 
  private:
   const EngineConfig& config_;

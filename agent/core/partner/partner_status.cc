@@ -10,9 +10,9 @@ PartnerStatus::PartnerStatus(const EngineConfig& config) : earlier_epochs_(confi
 }
 
 PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
-  auto view = read_block(block.block, pools_);
+  auto view = read_block(block.block, pools_, block.extension);
   if (!view) return News::ignored;
-  if (proven_down_) {
+  if (is_set_aside_) {
     set_aside_ = std::move(view);
     set_aside_boot_id_ = block.boot_id;
     return News::ignored;
@@ -26,7 +26,6 @@ PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
     replaced_serial_ = view_->serial;
   }
   view_ = std::move(view);
-  heard_ = true;
   boot_id_ = block.boot_id;
   channel_ = block.channel;
   return restarted ? News::restarted : News::updated;
@@ -40,25 +39,24 @@ void PartnerStatus::on_boot_seen(const BootId& boot_id) {
   if (set_aside_boot_id_.known() && set_aside_boot_id_ != boot_id) set_aside_.reset();
 }
 
-void PartnerStatus::prove_down() {
+void PartnerStatus::set_aside() {
   keep_epochs();
   set_aside_boot_id_ = boot_id_;
   set_aside_ = std::exchange(view_, std::nullopt);
-  proven_down_ = true;
+  is_set_aside_ = true;
 }
 
 void PartnerStatus::on_signs_of_life(bool answers) {
-  if (proven_down_ && answers) {
+  if (is_set_aside_ && answers) {
     view_ = set_aside_;
     boot_id_ = set_aside_boot_id_;
     channel_.clear();
   }
   set_aside_.reset();
-  proven_down_ = false;
+  is_set_aside_ = false;
 }
 
 void PartnerStatus::forget() {
-  heard_ = false;
   view_.reset();
   set_aside_.reset();
 }

@@ -22,8 +22,8 @@ class PartnerStatus {
   // A status from another boot is discarded, but its epochs still count.
   void on_boot_seen(const BootId& boot_id);
   // After a confirmed fence, the status is set aside until the partner shows signs of life.
-  void prove_down();
-  // Ends the proven-down state. If the partner's hapaird `answers`, the status that was set aside is restored.
+  void set_aside();
+  // Ends that. If the partner's hapaird `answers`, the status that was set aside is restored.
   void on_signs_of_life(bool answers);
   void forget();
 
@@ -31,9 +31,7 @@ class PartnerStatus {
   [[nodiscard]] const BootId& boot_id() const { return boot_id_; }
   // How the status arrived; empty for a rail.
   [[nodiscard]] const std::string& channel() const { return channel_; }
-  [[nodiscard]] bool proven_down() const { return proven_down_; }
-  // A status was seen since hapaird started, or since forget().
-  [[nodiscard]] bool heard() const { return heard_; }
+  [[nodiscard]] bool is_set_aside() const { return is_set_aside_; }
   // The highest epoch or claim in a status that no longer counts.
   [[nodiscard]] Epoch earlier_epoch(PoolIndex pool) const { return earlier_epochs_[pool]; }
 
@@ -49,8 +47,7 @@ class PartnerStatus {
   std::uint64_t replaced_run_id_ = 0;  // the previous hapaird, whose last reads may arrive late
   std::uint64_t replaced_serial_ = 0;
   std::vector<Epoch> earlier_epochs_;
-  bool proven_down_ = false;
-  bool heard_ = false;
+  bool is_set_aside_ = false;
 };
 
 }  // namespace hapair::agent

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/core/messages/proof_text.h"
 #include "agent/core/messages/recovery_messages.h"
 
 namespace hapair::agent {
@@ -43,12 +44,27 @@ std::optional<heartbeat::Assessment> PartnerTracker::assess(Instant now, const h
   return std::nullopt;
 }
 
-void PartnerTracker::open_decision(Instant now, Verdict before) {
-  if (before != verdict()) confirmed_by_.reset();
+void PartnerTracker::restore(Instant now, const BootMemory& memory) {
+  contact_.restore(now, memory.contact);
+  proof_.restore(memory.proof);
+}
+
+void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<Instant> acknowledged_at) {
   if (shows_life(verdict())) status_.on_signs_of_life(heartbeat::answers(verdict()));
+  const bool heard_elsewhere = verdict() == Verdict::interconnect_lost;
+  if (heard_elsewhere && proof_.is_from(ProofSource::lease)) status_.on_signs_of_life(true);
+  // A partner that boots has no pool.
+  if ((shows_life(verdict()) && verdict() != Verdict::rebooted) || heard_elsewhere || config_.policy.cluster_decides)
+    proof_.drop();
   decision_ = out_.new_decision();
   note_going_down(before);
+  const bool was_silent = silence_.lasts();
   silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId(), deaf());
+  if (silence_.lasts() && !was_silent) {
+    const bool watched = before != Verdict::unknown && (view() || !deaf());
+    contact_.on_silence(watched ? std::optional(silence_.since()) : std::nullopt, acknowledged_at);
+  }
+  if (silence_.own_link_was_down()) contact_.on_own_link_down();
   running_.on_verdict(now, before, verdict());
   for (const heartbeat::Evidence& evidence : assessment_.because)
     out_.log(evidence.when, decision_, msg::EvidenceSeen{evidence});
@@ -77,10 +93,7 @@ void PartnerTracker::note_going_down(Verdict before) {
     case Verdict::ccm_gone:
     case Verdict::unproven:
     case Verdict::interconnect_lost:  // a shutdown closes the links one by one
-      if (before == Verdict::leaving) {
-        went_down_ = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
-        went_down_with_pools_ = went_down_ && view() && view()->keeps_pools;
-      }
+      if (before == Verdict::leaving) went_down_ = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
       return;
     case Verdict::unknown:
     case Verdict::alive:
@@ -91,12 +104,58 @@ void PartnerTracker::note_going_down(Verdict before) {
     case Verdict::ccm_restarted:
     case Verdict::leaving:
     case Verdict::panicked:
-      went_down_ = went_down_with_pools_ = false;
+      went_down_ = false;
       return;
   }
 }
 
-void PartnerTracker::watch_shutdown(Instant now) {
+void PartnerTracker::prove_down(DownProof proof, Instant began) {
+  if (proof_.take(std::move(proof), began) && proven_down() && !status_.is_set_aside()) status_.set_aside();
+}
+
+void PartnerTracker::on_overruled(Instant now) {
+  proof_.on_return(now);
+  if (!responds()) contact_.lose(now);
+}
+
+std::optional<Instant> PartnerTracker::boot_proof_at() const {
+  const bool waits = contact_.alone() && verdict() == Verdict::rebooted && !config_.policy.cluster_decides;
+  return waits && sighting_ && sighting_->phase == ccm::BootPhase::early ? std::optional(contact_.wait_ends())
+                                                                         : std::nullopt;
+}
+
+// A new boot ID shows that the kernel which ran the pools is gone. A crash kernel has its own, and has reset the
+// devices seconds before it publishes; fence_kdump relies on the same. The boot phase is a second safeguard. Without an
+// earlier boot ID to compare with, only the initramfs counts, in which no hapaird runs.
+void PartnerTracker::prove_by_boot(Instant now) {
+  const bool boots = verdict() == Verdict::rebooted || verdict() == Verdict::panicked;
+  if (!boots || !sighting_ || !sighting_->boot_id.known() || view() || proof_.is_from(ProofSource::reboot)) return;
+  if (!ccm::before_storage(sighting_->phase) && sighting_->phase != ccm::BootPhase::panicked) return;
+  const BootId before = contact_.alone() ? BootId() : contact_.get()->partner_boot;
+  if (before.known() ? before == sighting_->boot_id : now < boot_proof_at().value_or(Instant::max())) return;
+  // The copies may have connected in the new boot.
+  const std::string text = msg::reboot_proof(before, *sighting_);
+  if (!proof_.take({ProofSource::reboot, ProofScope::node, now, text}, boot_seen_at_))
+    proof_.take({ProofSource::reboot, ProofScope::pools, now, text}, sighting_->when);
+}
+
+// A node that shuts down takes no pool, so its last status is as good as its consent.
+void PartnerTracker::prove_by_shutdown(Instant now) {
+  if (!went_down_ || verdict() != Verdict::unreachable || !view() || !view()->leaving || proven_down()) return;
+  const auto has_left = [](const PartnerPool& pool) {
+    const bool idle = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
+                      pool.state == PoolState::released || (pool.state == PoolState::probing && !pool.digest);
+    return idle && !pool.in_use && pool.claim == Epoch();
+  };
+  if (std::ranges::all_of(view()->pools, has_left) && view()->unknown_pool.empty())
+    proof_.take({ProofSource::shutdown, ProofScope::pools, now, msg::shutdown_proof()}, now);
+}
+
+void PartnerTracker::update(Instant now) {
+  if (responds()) heard_at_ = now;
+  if (responds() && view()) contact_.on_status(status_.boot_id(), *view(), true);
+  prove_by_boot(now);
+  prove_by_shutdown(now);
   const bool leaving = verdict() == Verdict::leaving && view() && !config_.policy.cluster_decides;
   const bool last_phase = sighting_ && sighting_->phase == ccm::BootPhase::shutting_down;
   for (const PoolIndex index : shutdown_.update(now, leaving ? &*view() : nullptr, last_phase))
@@ -111,6 +170,7 @@ bool PartnerTracker::wants_fence() const {
 }
 
 void PartnerTracker::on_sighting(const heartbeat::Sighting& sighting) {
+  if (!sighting_ || sighting_->boot_id != sighting.boot_id) boot_seen_at_ = sighting.when;
   sighting_ = sighting;
   status_.on_boot_seen(sighting.boot_id);
 }
@@ -120,19 +180,24 @@ void PartnerTracker::on_heard(bool heard, const std::string& channel) {
   disk_channel_ = channel;
 }
 
-PartnerStatus::News PartnerTracker::on_block(const PartnerBlock& block) {
+PartnerStatus::News PartnerTracker::on_block(Instant now, const PartnerBlock& block) {
   if (!block.channel.empty()) {
     on_heard(block.heard, block.channel);
     follow_boot(block.boot_id);
   }
-  return status_.take(block);
+  const PartnerStatus::News news = status_.take(block);
+  if (news == PartnerStatus::News::ignored) return news;
+  heard_at_ = now;
+  news == PartnerStatus::News::restarted ? proof_.on_return(now) : proof_.drop();
+  contact_.on_status(block.boot_id, *view(), responds());
+  return news;
 }
 
 // A mailbox disk may show a boot that no rail has shown. What is known about the earlier boot no longer applies.
 void PartnerTracker::follow_boot(const BootId& boot_id) {
   if (sighting_ && sighting_->boot_id != boot_id) sighting_.reset();
   if (status_.boot_id() == boot_id) return;
-  went_down_ = went_down_with_pools_ = false;
+  went_down_ = false;
   status_.on_boot_seen(boot_id);
   status_.on_signs_of_life(false);
 }
@@ -145,12 +210,12 @@ void PartnerTracker::compare_configuration(Instant now, bool restarted) {
 
 DiskContactState PartnerTracker::contact_state() const {
   if (verdict() != Verdict::interconnect_lost || !heard_on_disk_) return DiskContactState::none;
-  return has_seen(0) && !proven_down() ? DiskContactState::both : DiskContactState::one_way;
+  return has_seen(0) && !status_.is_set_aside() ? DiskContactState::both : DiskContactState::one_way;
 }
 
 msg::OneWay PartnerTracker::one_way() const {
   if (contact_state() != DiskContactState::one_way) return msg::OneWay::no;
-  if (proven_down()) return msg::OneWay::proven_down;
+  if (status_.is_set_aside()) return msg::OneWay::proven_down;
   return view() && view()->node_state == NodeState::offline ? msg::OneWay::offline : msg::OneWay::deaf;
 }
 
@@ -160,7 +225,7 @@ bool PartnerTracker::ready() const {
 }
 
 bool PartnerTracker::unheard() const {
-  if (proven_down()) return true;
+  if (status_.is_set_aside()) return true;
   switch (assessment_.verdict) {
     case Verdict::interconnect_lost:
       return !heard_on_disk_;
@@ -186,8 +251,7 @@ std::optional<Instant> PartnerTracker::down_at() const {
   const EnginePolicy& policy = config_.policy;
   switch (assessment_.verdict) {
     case Verdict::unreachable:
-      return assessment_.since +
-             std::max(policy.takeover_hold, went_down_with_pools_ ? policy.reboot_silent : Duration{});
+      return assessment_.since + std::max(policy.takeover_hold, may_be_rebooting() ? policy.reboot_silent : Duration{});
     case Verdict::hung:
     case Verdict::panicked:
       return assessment_.since + policy.takeover_hold;
@@ -197,7 +261,7 @@ std::optional<Instant> PartnerTracker::down_at() const {
     case Verdict::ccm_restarted:  // its hapaird has not reconnected
       return assessment_.since + policy.agent_silent;
     case Verdict::ccm_gone:
-      return assessment_.since + std::max(policy.ccm_silent, went_down_with_pools_ ? policy.reboot_silent : Duration{});
+      return assessment_.since + std::max(policy.ccm_silent, may_be_rebooting() ? policy.reboot_silent : Duration{});
     case Verdict::storage_stalled:
       if (!policy.storage_stalled) return std::nullopt;
       return assessment_.since + *policy.storage_stalled;

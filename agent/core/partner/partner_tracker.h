@@ -11,10 +11,12 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
+#include "agent/core/partner/last_contact.h"
 #include "agent/core/partner/partner_status.h"
 #include "agent/core/partner/running_evidence.h"
 #include "agent/core/partner/shutdown_watch.h"
 #include "agent/core/partner/silence.h"
+#include "agent/core/partner/stored_proof.h"
 #include "ccm/base/time.h"
 #include "heartbeat/verdict.h"
 
@@ -34,20 +36,22 @@ class PartnerTracker {
 
   // If the verdict is new, returns the previous assessment, and open_decision() must follow.
   std::optional<heartbeat::Assessment> assess(Instant now, const heartbeat::Assessment& assessment);
-  void open_decision(Instant now, heartbeat::Verdict before);
+  void open_decision(Instant now, heartbeat::Verdict before, std::optional<Instant> acknowledged_at = {});
   void log_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before);
   void on_sighting(const heartbeat::Sighting& sighting);
   void on_heard(bool heard, const std::string& channel);
-  PartnerStatus::News on_block(const PartnerBlock& block);
+  PartnerStatus::News on_block(Instant now, const PartnerBlock& block);
   void compare_configuration(Instant now, bool restarted);
-  void prove_down() { status_.prove_down(); }
+  void restore(Instant now, const BootMemory& memory);
+  // See StoredProof::take().
+  void prove_down(DownProof proof, Instant began);
+  // The partner may have taken pools from this node, so the proof and the contact no longer count.
+  void on_overruled(Instant now);
   void forget_status() { status_.forget(); }
-  // An operator says that the partner is down. This holds until the verdict changes.
-  void confirm_down(const std::string& by) { confirmed_by_ = by; }
-  void withdraw_confirmation() { confirmed_by_.reset(); }
+  StoredProof& proof() { return proof_; }
   Silence& silence() { return silence_; }
   // Called at every step.
-  void watch_shutdown(Instant now);
+  void update(Instant now);
 
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return assessment_; }
   [[nodiscard]] heartbeat::Verdict verdict() const { return assessment_.verdict; }
@@ -63,26 +67,21 @@ class PartnerTracker {
   [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
   // Only a partner that publishes digests can show which pool differs.
   [[nodiscard]] bool configuration_differs(PoolIndex index) const {
-    return view() && view()->extended && pool(index)->digest != config_.pools[index].digest;
+    if (!view() || !view()->extended) return false;
+    const PoolPlan& plan = config_.pools[index];
+    return pool(index)->digest != plan.digest ||
+           pool(index)->full_digests.value_or(plan.full_digests) != plan.full_digests;
   }
   [[nodiscard]] bool lacks(PoolIndex index) const { return view() && view()->extended && !pool(index)->digest; }
-  [[nodiscard]] bool proven_down() const { return status_.proven_down(); }
-  [[nodiscard]] bool confirmed_down() const {
-    return confirmed_by_ && (verdict() == heartbeat::Verdict::unreachable || answers_without_proof(verdict()));
-  }
-  [[nodiscard]] const std::string& confirmed_by() const { return *confirmed_by_; }
-  // True if the partner announced a shutdown, and has been silent since.
+  [[nodiscard]] const StoredProof& proof() const { return proof_; }
+  [[nodiscard]] bool proven_down() const { return proof_.covers_all_pools(); }
+  // When the partner last responded, or published a new status.
+  [[nodiscard]] Instant heard_at() const { return heard_at_; }
+  [[nodiscard]] const LastContact& contact() const { return contact_; }
+  // True if the partner announced a shutdown, and has been silent since. That is a proof only if it ran no pool.
   [[nodiscard]] bool went_down() const { return went_down_; }
   // As went_down(), and the partner kept its pools.
-  [[nodiscard]] bool went_down_with_pools() const { return went_down_with_pools_; }
-  // As went_down(), and the partner was not running this pool.
-  [[nodiscard]] bool went_down_without(PoolIndex index) const { return went_down_ && view() && !may_run(*pool(index)); }
-  // True if it is proven or confirmed to be down, or has shut down without any pool.
-  [[nodiscard]] bool known_down() const {
-    return proven_down() || confirmed_down() ||
-           (went_down_ && view() &&
-            std::ranges::none_of(view()->pools, [](const auto& each) { return may_run(each); }));
-  }
+  [[nodiscard]] bool may_be_rebooting() const { return went_down_ && view() && view()->keeps_pools; }
   [[nodiscard]] const ShutdownWatch& shutdown() const { return shutdown_; }
   // True if the partner sends heartbeats but hears none, and so considers this node silent. Always false with Corosync
   // or Pacemaker, which handle that case themselves.
@@ -120,6 +119,8 @@ class PartnerTracker {
 
   // When the verdict has lasted long enough for a takeover; empty if it never allows one.
   [[nodiscard]] std::optional<Instant> down_at() const;
+  // When a partner that stays in its initramfs counts as down for a node that has not met it.
+  [[nodiscard]] std::optional<Instant> boot_proof_at() const;
   [[nodiscard]] Duration silence_timeout() const;
   [[nodiscard]] Instant silence_over_at() const {
     return std::max(silence_.since() + silence_timeout(), silence_.recovered_at());
@@ -129,6 +130,8 @@ class PartnerTracker {
   void log_hung_consumer(Instant now, const std::string& before);
   void follow_boot(const BootId& boot_id);
   void note_going_down(heartbeat::Verdict before);
+  void prove_by_boot(Instant now);
+  void prove_by_shutdown(Instant now);
 
   const EngineConfig& config_;
   Outbox& out_;
@@ -136,14 +139,16 @@ class PartnerTracker {
   std::uint64_t decision_ = 0;
   PartnerStatus status_{config_};
   std::optional<heartbeat::Sighting> sighting_;
+  Instant boot_seen_at_;  // the first sighting of that boot
+  Instant heard_at_;
   Silence silence_;
   RunningEvidence running_;
   ShutdownWatch shutdown_{config_};
-  std::optional<std::string> confirmed_by_;
+  StoredProof proof_{config_};
+  LastContact contact_{config_};
   std::string disk_channel_;
   bool heard_on_disk_ = false;
   bool went_down_ = false;
-  bool went_down_with_pools_ = false;
   bool configuration_differs_ = false;
 };
 

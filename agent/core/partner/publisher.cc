@@ -17,12 +17,12 @@ void Publisher::update(Instant now, PublishedView view) {
   const std::optional<PartnerView>& theirs = partner_.view();
   const bool reliable = theirs && !store_.doubtful();
   const bool unheard = contact_.lost(now);
-  const bool answers = may_answer(view) && !unheard;
-  const bool asked = lifecycle_.active() && reliable && answers &&
+  const auto asks = [](const PartnerPool& pool) {
+    return pool.request != PoolRequest::none || pool.unleased || pool.copy.request == CopyRequest::prepare;
+  };
+  const bool asked = lifecycle_.active() && reliable && !unheard &&
                      (theirs->serial != acknowledged_serial_ || theirs->run_id != acknowledged_run_id_) &&
-                     std::ranges::any_of(theirs->pools, [](const PartnerPool& p) {
-                       return p.request != PoolRequest::none || p.unleased || p.copy.request == CopyRequest::prepare;
-                     });
+                     (theirs->lease.wants_acknowledgment || std::ranges::any_of(theirs->pools, asks));
   // The acknowledged run ID tells the partner that it is heard. Clearing it is safe even if the record is in doubt.
   const std::uint64_t heard_run_id = unheard ? 0 : reliable ? theirs->run_id : acknowledged_run_id_;
   const bool contact_changed = lifecycle_.active() && heard_run_id != acknowledged_run_id_;
@@ -31,7 +31,7 @@ void Publisher::update(Instant now, PublishedView view) {
   ++serial_;
   if (!lifecycle_.offline()) acknowledged_run_id_ = heard_run_id;
   if (!lifecycle_.offline() && reliable) acknowledged_serial_ = theirs->serial;
-  if (!answers) acknowledged_serial_ = 0;
+  if (unheard) acknowledged_serial_ = 0;
   out_.publish();
 }
 
@@ -47,20 +47,6 @@ void Publisher::on_own_phase(ccm::BootPhase phase) {
 ccm::AgentBlockLayout Publisher::block() const {
   return write_block(shown_, serial_, config_.run_id, config_.shared_config_hash, acknowledged_serial_,
                      acknowledged_run_id_);
-}
-
-// Before consenting to a start on the partner, record the partner's current boot ID. Otherwise that boot would still
-// look like a reboot, and would wrongly prove that the pool has stopped there.
-bool Publisher::may_answer(const PublishedView& view) const {
-  const auto names_earlier_boot = [this](const PoolDurable& record) {
-    return record.owner == config_.partner && record.partner_boot.known() &&
-           record.partner_boot != partner_.status().boot_id();
-  };
-  for (PoolIndex i = 0; i < view.pools.size(); ++i) {
-    const bool disclaimed = view.pools[i].owner != PoolOwner::publisher && view.pools[i].claim.value() == 0;
-    if (disclaimed && store_.in_any_version(i, names_earlier_boot)) return false;
-  }
-  return true;
 }
 
 }  // namespace hapair::agent

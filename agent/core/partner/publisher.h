@@ -36,10 +36,9 @@ class Publisher {
   // The serial of the publication at the end of this step.
   [[nodiscard]] std::uint64_t next_serial() const { return serial_ + 1; }
   [[nodiscard]] ccm::AgentBlockLayout block() const;
+  [[nodiscard]] ccm::AgentExtensionLayout extension() const { return write_extension(shown_); }
 
  private:
-  [[nodiscard]] bool may_answer(const PublishedView& view) const;
-
   const EngineConfig& config_;
   Outbox& out_;
   const Lifecycle& lifecycle_;

@@ -24,6 +24,7 @@ class Silence {
   // Restarts the silence timeout, at most once per silence, and returns whether it did. Turns do not shift.
   bool restart(Instant now);
 
+  [[nodiscard]] bool lasts() const { return silent_; }
   // The start of the current silence, or of the current verdict if the partner is not silent.
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] Instant turns_since() const { return turns_since_; }

@@ -12,15 +12,13 @@ using heartbeat::Verdict;
 
 ClusterNotifier::ClusterNotifier(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
                                  const heartbeat::Strain& strain, const OwnershipStore& store,
-                                 const PartnerTracker& partner, const PartnerOwnership& ownership,
-                                 const PowerPoll& power)
+                                 const PartnerTracker& partner, const PowerPoll& power)
     : config_(config),
       out_(out),
       lifecycle_(lifecycle),
       strain_(strain),
       store_(store),
       partner_(partner),
-      ownership_(ownership),
       power_(power) {}
 
 void ClusterNotifier::update(Instant now) {
@@ -52,7 +50,8 @@ std::optional<Instant> ClusterNotifier::report_at() const {
     case Verdict::rebooted:
     case Verdict::panicked:
       // Report only early in the partner's boot. Later it may have rejoined, and the cluster would mark it down again.
-      if (ownership_.any_rebooted() && ccm::ccm_alone(partner_.sighting()->phase)) return assessment.since;
+      if (partner_.proof().is_from(ProofSource::reboot) && ccm::ccm_alone(partner_.sighting()->phase))
+        return assessment.since;
       return std::nullopt;
     case Verdict::unreachable:
     case Verdict::hung:

@@ -8,7 +8,6 @@
 #include "agent/core/model/engine_events.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
-#include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "ccm/base/time.h"
 #include "heartbeat/local_health.h"
@@ -18,8 +17,7 @@ namespace hapair::agent {
 class ClusterNotifier {
  public:
   ClusterNotifier(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle, const heartbeat::Strain& strain,
-                  const OwnershipStore& store, const PartnerTracker& partner, const PartnerOwnership& ownership,
-                  const PowerPoll& power);
+                  const OwnershipStore& store, const PartnerTracker& partner, const PowerPoll& power);
 
   // Reports at most once for each verdict.
   void update(Instant now);
@@ -39,7 +37,6 @@ class ClusterNotifier {
   const heartbeat::Strain& strain_;
   const OwnershipStore& store_;
   const PartnerTracker& partner_;
-  const PartnerOwnership& ownership_;
   const PowerPoll& power_;
   Instant reported_;  // the start of the last verdict that was reported
 };

@@ -8,19 +8,13 @@ namespace hapair::agent {
 using heartbeat::Verdict;
 
 PairPlacement::PairPlacement(const EngineConfig& config, const InhibitionSet& inhibitions,
-                             const PartnerTracker& partner, const PartnerOwnership& ownership, const Pools& pools,
-                             const Copies& copies, const LeaseSource& source)
-    : config_(config),
-      inhibitions_(inhibitions),
-      partner_(partner),
-      ownership_(ownership),
-      pools_(pools),
-      copies_(copies),
-      source_(source) {}
+                             const PartnerTracker& partner, const Pools& pools, const Copies& copies,
+                             const LeaseSource& source)
+    : config_(config), inhibitions_(inhibitions), partner_(partner), pools_(pools), copies_(copies), source_(source) {}
 
 bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
   if (!copies_.eligible(pool)) return false;
-  if (ownership_.reboot_awaited(pool)) return true;
+  if (partner_.proof().covers(pool)) return true;
   const Verdict verdict = partner_.verdict();
   const Claim& claim = pools_[pool].claim();
   switch (claim.cause) {
@@ -36,8 +30,7 @@ bool PairPlacement::claim_holds(Instant now, PoolIndex pool) const {
       if (partner_.responds()) return false;
       break;
     case ClaimCause::verdict:
-      if (inhibitions_.blocks_takeover(pool) && !source_.claim_committed(pool) && !partner_.confirmed_down())
-        return false;
+      if (inhibitions_.blocks_takeover(pool) && !source_.claim_committed(pool)) return false;
       if (partner_.wants_fence(pool)) return true;
       break;
   }

@@ -9,7 +9,6 @@
 #include "agent/core/model/transitions.h"
 #include "agent/core/node/inhibition_set.h"
 #include "agent/core/partner/copies.h"
-#include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/placement/placement.h"
 #include "agent/core/pool/pool_machine.h"
@@ -20,7 +19,7 @@ namespace hapair::agent {
 class PairPlacement final : public Placement {
  public:
   PairPlacement(const EngineConfig& config, const InhibitionSet& inhibitions, const PartnerTracker& partner,
-                const PartnerOwnership& ownership, const Pools& pools, const Copies& copies, const LeaseSource& source);
+                const Pools& pools, const Copies& copies, const LeaseSource& source);
 
   [[nodiscard]] bool decides_takeovers() const override { return true; }
   [[nodiscard]] bool supports(OperatorCommand::Kind command) const override {
@@ -34,7 +33,6 @@ class PairPlacement final : public Placement {
   const EngineConfig& config_;
   const InhibitionSet& inhibitions_;
   const PartnerTracker& partner_;
-  const PartnerOwnership& ownership_;
   const Pools& pools_;
   const Copies& copies_;
   const LeaseSource& source_;

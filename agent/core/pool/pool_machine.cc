@@ -139,13 +139,13 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
       return may_take;
     case Guard::automatic_may_take:
       return automatic;
-    case Guard::heard_may_take:
-      return automatic && facts.partner_heard;
-    case Guard::alone_may_take:
-      return automatic && facts.partner_reads_off;
+    case Guard::may_claim:
+      return automatic && facts.may_claim_unsettled;
+    case Guard::partner_proven_down:
+      return facts.partner_proven_down && !by_cluster;
     case Guard::retries_here:
       return stop_cause_ == StopCause::failure && held_here && !facts.partner_can_take && !by_cluster &&
-             !facts.shutting_down && !facts.lease_claimed && !config_.pools[index_].reserves_disks;
+             !facts.shutting_down && !facts.lease_claimed && !reservation_failed();
     case Guard::retry_awaited:
       return awaits_retry_;
     case Guard::stop_wanted:
@@ -169,12 +169,13 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::by_partner:
       return facts.partner_obeyed_poison;
     case Guard::lease_may_return:
-      return stop_cause_ == StopCause::lease && !facts.lost_to_claim && store_.leased(index_) && !facts.shutting_down;
+      return stop_cause_ == StopCause::lease && held_here && !facts.lost_to_claim && !facts.shutting_down &&
+             (store_.leased(index_) || store_.wanted().pair.same_rules || store_.wanted().pair.bound);
     case Guard::lease_awaited:
       return awaits_lease_ && !anything_runs();
     case Guard::taker_is_deaf:
       // Ignore whether the partner is ready. An unready partner that keeps asking would cause repeated stops.
-      return is_planned(stop_cause_) && may_take && !facts.partner_responds && !facts.lease_claimed;
+      return is_planned(stop_cause_) && held_here && may_take && !facts.partner_responds && !facts.lease_claimed;
     case Guard::clusters_held:
       return by_cluster && held_here;
     case Guard::cluster_decides:
@@ -228,7 +229,10 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       return;
     case PoolState::unsettled:
       drop_permit();
-      if (row.guard == Guard::was_stopped || row.guard == Guard::stop_wanted) store_.edit(index_).held = false;
+      if (row.guard == Guard::partner_proven_down && stop_cause_ == StopCause::failure && reservation_failed())
+        store_.give_up(index_);
+      if (row.guard == Guard::was_stopped || row.guard == Guard::stop_wanted || row.guard == Guard::partner_proven_down)
+        store_.keep(index_);
       return;
     case PoolState::asking:
       write_failed_ = false;
@@ -245,9 +249,6 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
     case PoolState::claiming:
       claim_.cause = claim_cause_of(row);
       claim_.made_in_silence = facts.partner_silent;
-      // Keep `alone` after a withdrawn claim, because the next automatic claim must not fence either.
-      claim_.alone = row.guard == Guard::alone_may_take ||
-                     (claim_.alone && claim_.cause == ClaimCause::verdict && !facts.partner_heard);
       store_.edit(index_).claim = facts.epoch_to_claim;
       awaited_generation_ = store_.next_generation();
       return;
@@ -339,12 +340,20 @@ std::optional<PoolEvent> PoolMachine::on_action_done(Instant now, const ActionDo
   return apply(now, output);
 }
 
+// The partner may have taken the disks, and only a new permit may take them back.
+bool PoolMachine::reservation_failed() const {
+  const std::optional<std::size_t> failed = sequence_.failed_resource();
+  return failed && *failed < sequence_.plan().size() && sequence_.plan()[*failed].role == ResourceRole::reservation;
+}
+
 DiskCare PoolMachine::disk_care(ResourceAction action) const {
   if (action == ResourceAction::monitor) return DiskCare::none;
   if (action == ResourceAction::start)
     return permit_ && permit_->kind() == PermitKind::held ? DiskCare::partner_may_serve : DiskCare::none;
   if (in(PoolState::stopping) && stop_cause_ == StopCause::superseded) return DiskCare::partner_may_serve;
-  return partner_unmounted_ ? DiskCare::none : DiskCare::keep_fence;
+  if (partner_unmounted_) return DiskCare::none;
+  // If the partner goes on giving signs of life, they can tell when this node may take back the disks that it has lost.
+  return store_.wanted().pair.signs_tested ? DiskCare::partner_may_serve : DiskCare::keep_fence;
 }
 
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
@@ -415,7 +424,8 @@ std::optional<PoolEvent> PoolMachine::on_written(Instant now, std::uint64_t gene
   if (!take_write(generation)) return std::nullopt;
   if (state_ != PoolState::claiming) {
     out_.log(now, index_, decision_, msg::EpochWritten{store_.durable(index_).epoch, state_ == PoolState::releasing});
-    return PoolEvent::durable;
+    // A start may still have to wait for the lease.
+    return state_ == PoolState::releasing ? std::optional(PoolEvent::durable) : std::nullopt;
   }
   // Fire no event: ClaimDriver continues, depending on whether the claim still holds and which proof is available.
   out_.log(now, index_, decision_, msg::ClaimWritten{store_.durable(index_).claim});

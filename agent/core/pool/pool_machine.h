@@ -35,12 +35,10 @@ enum class ClaimCause : std::uint8_t {
 struct Claim {
   ClaimCause cause = ClaimCause::verdict;
   bool made_in_silence = false;
-  bool alone = false;         // automatic claim against a partner never heard; must not fence
   bool fence_failed = false;  // fencing failed, so wait for the partner's lease to expire
   Instant written_at;
-  // A fence round or power query that began before the claim was on disk proves nothing for it.
-  std::uint64_t first_round = 0;
-  std::uint64_t first_query = 0;
+
+  [[nodiscard]] bool automatic() const { return cause == ClaimCause::verdict || cause == ClaimCause::request; }
 };
 
 enum class ClusterOrder : std::uint8_t { none, promoted, demoted };
@@ -63,10 +61,10 @@ struct PoolFacts {
   bool partner_responds = false;
   bool evacuating = false;
   bool partner_can_take = false;
-  bool partner_heard = false;   // its status was seen since hapaird started or was poisoned
+  bool may_claim_unsettled = false;
+  bool partner_proven_down = false;
   bool partner_failed = false;  // it reports that the pool failed there
   bool partner_silent = false;
-  bool partner_reads_off = false;  // its power reads off, and the startup wait has ended
   bool partner_runs_above = false;
   bool partner_obeyed_poison = false;  // the partner confirmed the last fence by obeying poison
   bool lease_expired = false;          // it runs only under a lease, and has none now
@@ -202,8 +200,6 @@ class PoolMachine {
   [[nodiscard]] bool has_other_writer() const { return idle() && storage_.in_use() && !sequence_.any_stray(); }
   // True if the storage is in use although the pool has not served here yet, for example by an operator's fsck.
   [[nodiscard]] bool blocked_by_other_user() const { return storage_.in_use() && !served_; }
-  // True if this node holds the pool, or held it until an operator stopped it in this run of hapaird.
-  [[nodiscard]] bool stopped_as_owner() const { return held_here() || stop_cause_ == StopCause::operator_stop; }
   [[nodiscard]] const StorageCheck& storage() const { return storage_; }
   // Why the last start or stop failed, or a resource was lost.
   [[nodiscard]] std::string failure() const { return failure_.empty() ? sequence_.failure() : failure_; }
@@ -233,6 +229,7 @@ class PoolMachine {
   [[nodiscard]] int failed_stops() const { return failed_stops_; }
   // True if this hapaird started or adopted the running resources.
   [[nodiscard]] bool has_permit() const { return permit_.has_value(); }
+  [[nodiscard]] bool taken_by_fence() const { return permit_ && permit_->kind() == PermitKind::fenced; }
   [[nodiscard]] bool takeover_refused() const { return takeover_refused_; }
   // failed_here() or takeover_refused() is the state disk's fault, and ends when a write succeeds.
   [[nodiscard]] bool disk_refused() const { return disk_refused_; }
@@ -246,6 +243,7 @@ class PoolMachine {
   void enter(Instant now, const Transition& row, const PoolFacts& facts);
   std::optional<PoolEvent> apply(Instant now, const PoolSequence::Output& output);
   [[nodiscard]] DiskCare disk_care(ResourceAction action) const;
+  [[nodiscard]] bool reservation_failed() const;
   bool take_write(std::uint64_t generation);
   [[nodiscard]] bool may_have_started() const;
   void drop_permit();

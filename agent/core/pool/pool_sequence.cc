@@ -77,6 +77,7 @@ PoolSequence::Output PoolSequence::inspect(Instant now, std::size_t resource) {
 }
 
 PoolSequence::Output PoolSequence::start(Instant now, const TakeoverPermit& /*permit*/) {
+  failed_resource_.reset();
   Output out;
   goal_ = Goal::up;
   forget_requests();
@@ -162,6 +163,20 @@ PoolSequence::Output PoolSequence::retire(Instant now, const PoolChange& change)
   for (const std::size_t resource : change.removed) entries_[resource].alone = true;
   advance(out, now);
   return out;
+}
+
+PoolSequence::Output PoolSequence::bar_addresses(Instant now, bool barred) {
+  Output out;
+  if (std::exchange(addresses_barred_, barred) != barred && serving()) advance(out, now);
+  return out;
+}
+
+bool PoolSequence::addresses_down() const {
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    const ResourceStatus& status = entries_[i].status;
+    if (plan_[i].role == ResourceRole::address && (status.state != ResourceState::stopped || status.busy)) return false;
+  }
+  return true;
 }
 
 void PoolSequence::request_stop(std::size_t resource) {
@@ -422,6 +437,7 @@ void PoolSequence::fail(Output& out, std::size_t resource, ResourceAction action
                         SequenceOutcome outcome) {
   failure_ = msg::resource_failure(plan_[resource].name, action, result);
   failed_ = true;
+  if (action != ResourceAction::stop) failed_resource_ = resource;
   out.notes.push_back({ResourceNote::Kind::failed, resource, action, result});
   if (!out.outcome) out.outcome = outcome;
 }
@@ -463,7 +479,9 @@ void PoolSequence::advance_up(Output& out, Instant now) {
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
     if (entry.status.busy) continue;
-    if (entry.must_stop) {
+    if (addresses_barred_ && plan_[i].role == ResourceRole::address) {
+      if (entry.status.state != ResourceState::stopped) run(out, now, i, ResourceAction::stop);
+    } else if (entry.must_stop) {
       if (entry.alone ? no_dependent_stops(i) : dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
     } else if (entry.doubt == Doubt::open) {
       run(out, now, i, ResourceAction::monitor);

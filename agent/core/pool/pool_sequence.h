@@ -72,6 +72,10 @@ class PoolSequence {
   // `after_loss`: if a stop has just timed out during a restart, fail at once instead of retrying it.
   // `addresses_first`: stop addresses without waiting for their dependents, because the partner may use them too.
   Output stop(Instant now, bool after_loss = false, bool addresses_first = false);
+  // Stops only the addresses of a pool that is served, or starts them again.
+  Output bar_addresses(Instant now, bool barred);
+  [[nodiscard]] bool addresses_barred() const { return addresses_barred_; }
+  [[nodiscard]] bool addresses_down() const;
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
 
   // An operator's requests. A stop that they cause never fails the pool: if it fails, everything is started again.
@@ -112,6 +116,7 @@ class PoolSequence {
   [[nodiscard]] bool stop_hung() const;
   // The resource behind the last start_failed, stop_failed or resource_lost, with its message.
   [[nodiscard]] std::string failure() const { return failure_; }
+  [[nodiscard]] std::optional<std::size_t> failed_resource() const { return failed_resource_; }
 
  private:
   enum class Goal : std::uint8_t { none, probed, up, down };
@@ -188,6 +193,8 @@ class PoolSequence {
   bool stop_can_help_ = true;
   bool retiring_ = false;
   bool addresses_first_ = false;
+  bool addresses_barred_ = false;
+  std::optional<std::size_t> failed_resource_;
   bool stop_refused_ = false;
   bool by_request_ = false;  // the running starts are an operator's request, not a recovery
   std::string failure_;

@@ -10,7 +10,7 @@ void WriteHolds::run(Instant now) {
     drop_dead_link(i);
     follow_hold(now, i);
     if (request(i) != CopyRequest::none) decide(now, i);
-    witness_.set_needed(i, awaits_proof(i) && !view_.partner.responds());
+    witness_.set_needed(i, request(i) != CopyRequest::none && shares_copy(i) && !view_.partner.responds());
   }
 }
 
@@ -20,10 +20,12 @@ bool WriteHolds::may_write(PoolIndex pool) const {
   return view_.pools[pool].held_here() || view_.pools[pool].in(PoolState::stopping, PoolState::failed);
 }
 
-bool WriteHolds::depends_on_partner(PoolIndex pool) const {
-  return view_.copies.own(pool).state == CopyState::current && view_.copies.eligible(pool) && may_write(pool) &&
-         !proofs_.proven(pool);
+bool WriteHolds::shares_copy(PoolIndex pool) const {
+  const CopyState state = view_.copies.own(pool).state;
+  return (state == CopyState::current || state == CopyState::unknown) && view_.copies.eligible(pool) && may_write(pool);
 }
+
+bool WriteHolds::depends_on_partner(PoolIndex pool) const { return shares_copy(pool) && !partner_off(); }
 
 bool WriteHolds::any_awaits_proof() const {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
@@ -33,7 +35,7 @@ bool WriteHolds::any_awaits_proof() const {
 }
 
 void WriteHolds::drop_dead_link(PoolIndex pool) {
-  const bool dead = proofs_.proven(pool) && view_.copies.own(pool).linked;
+  const bool dead = partner_off() && view_.copies.own(pool).linked;
   if (!std::exchange(entries_[pool].link_dropped, dead) && dead) out_.send(DropLink{pool});
 }
 
@@ -58,8 +60,9 @@ void WriteHolds::decide(Instant now, PoolIndex pool) {
   using Cause = msg::HoldEnded::Cause;
   Entry& entry = entries_[pool];
   if (!may_write(pool)) return answer(now, pool, HoldAnswer::refused, Cause::not_owner);
-  if (!is_current(view_.copies.own(pool).state)) return answer(now, pool, HoldAnswer::refused, Cause::not_current);
-  if (proofs_.proven(pool) && view_.copies.eligible(pool))
+  if (!is_current(view_.copies.own(pool).state) && !view_.copies.eligible(pool))
+    return answer(now, pool, HoldAnswer::refused, Cause::not_current);
+  if (partner_off() && view_.copies.eligible(pool) && (witness_.decided(pool) || !witness_.required(pool)))
     return answer(now, pool, HoldAnswer::partner_off, Cause::partner_off);
   if (witness_.proven(now, pool) && view_.copies.eligible(pool))
     return answer(now, pool, HoldAnswer::partner_outdated, Cause::witness);

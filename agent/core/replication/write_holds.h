@@ -8,15 +8,13 @@
 #include "agent/core/lease/witness_ballots.h"
 #include "agent/core/messages/copy_messages.h"
 #include "agent/core/pair/pair_state.h"
-#include "agent/core/replication/down_proofs.h"
 
 namespace hapair::agent {
 
 class WriteHolds {
  public:
-  WriteHolds(const PairState& view, Outbox& out, Publisher& publisher, const DownProofs& proofs,
-             WitnessBallots& witness)
-      : view_(view), out_(out), publisher_(publisher), proofs_(proofs), witness_(witness) {}
+  WriteHolds(const PairState& view, Outbox& out, Publisher& publisher, WitnessBallots& witness)
+      : view_(view), out_(out), publisher_(publisher), witness_(witness) {}
 
   // Called at every step.
   void run(Instant now);
@@ -41,6 +39,8 @@ class WriteHolds {
     bool link_dropped = false;
   };
 
+  [[nodiscard]] bool partner_off() const { return view_.partner.proof().covers_copies(); }
+  [[nodiscard]] bool shares_copy(PoolIndex pool) const;
   void drop_dead_link(PoolIndex pool);
   void follow_hold(Instant now, PoolIndex pool);
   void decide(Instant now, PoolIndex pool);
@@ -49,7 +49,6 @@ class WriteHolds {
   const PairState& view_;
   Outbox& out_;
   Publisher& publisher_;
-  const DownProofs& proofs_;
   WitnessBallots& witness_;
   std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
 };

@@ -114,9 +114,26 @@ std::string way_without_a_fence(const EngineState& view) {
       view.config.partner.view());
 }
 
+// Nothing is missing but this node's own lease.
+NodeReason lapsed_lease_reason(const EngineState& view, PoolIndex pool) {
+  const Instant now = view.lifecycle.last_step();
+  const PoolMachine& machine = view.pools[pool];
+  const bool ready = machine.awaits_lease() || view.store.kept(pool) || view.proof_for(pool) != nullptr ||
+                     view.source().expiry_at(pool);
+  if (!ready || !view.node_lease.needs_power_readings(now) || view.node_lease.allows_permit(now, pool) ||
+      view.partner.responds() || view.inhibitions.bars(pool))
+    return {};
+  return {fmt::format("{} is not started: this node has no lease, because {}", name_of(view, pool),
+                      view.out.render(view.source().renewal_problem(now, pool))),
+          fmt::format(
+              "run {0} and repair the cause; or verify that {1} is powered off, then run here: hapair confirm-down {1}",
+              view.config.has_witness() ? "hapair mailbox check" : "corosync-quorumtool", view.config.partner.view())};
+}
+
 NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
   for (const PoolIndex i : pools) {
+    if (NodeReason reason = lapsed_lease_reason(view, i); !reason.empty()) return reason;
     const PoolMachine& pool = view.pools[i];
     const bool retried =
         fence_has_failed(view, i) && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
@@ -133,8 +150,10 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
                                : "repair the cause (see hapair why), then " + way + way_without_a_fence(view)};
   }
   for (const PoolIndex i : pools) {
+    if (view.source().expiry_at(i)) continue;
     if (NodeReason reason = withheld_fence_reason(view, i); !reason.empty()) return reason;
-    if (view.pools[i].in(PoolState::fencing) && view.partner.went_down_without(i) && !view.fence.in_flight()) {
+    if (view.pools[i].in(PoolState::fencing) && view.partner.proof().is_from(ProofSource::shutdown) &&
+        !view.fence.in_flight()) {
       return {fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(view, i),
                           partner),
               fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(view, i))};
@@ -153,11 +172,8 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
 NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
   if (view.inhibitions.directed(pool, Directive::kStopped | Directive::kMaintenance)) return {};
   const std::string_view partner = view.config.partner.view();
-  if (view.pools[pool].in(PoolState::unsettled) && view.partner.proven_down() && !view.partner.status().heard()) {
-    return {fmt::format("{} is not started: {} has not been heard", name_of(view, pool), partner),
-            fmt::format("if {} will stay down, {}", partner, manual_takeover(view, name_of(view, pool)))};
-  }
-  if (!view.pools[pool].in(PoolState::elsewhere, PoolState::released)) return {};
+  const bool agreed = view.pools[pool].in(PoolState::elsewhere, PoolState::released);
+  if (!agreed && !(view.pools[pool].in(PoolState::unsettled) && view.partner.proven_down())) return {};
   const std::optional<PartnerView>& theirs = view.partner.view();
   if (view.partner.verdict() == Verdict::leaving) {
     const bool left_in_use = theirs && theirs->pools[pool].in_use;

@@ -24,6 +24,12 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
   const NodeReason obstacle = fence_obstacle(view, view.rules.decide(view.lifecycle.last_step(), pool));
   why += obstacle.empty() ? fmt::format("; {} is {}", partner, heartbeat::text_of(verdict)) : "; " + obstacle.why;
   if (view.witness.available(pool)) why += "; the witness has not answered yet";
+  if (verdict == heartbeat::Verdict::unreachable && view.witness.required(pool)) {
+    return {std::move(why),
+            fmt::format("repair the witness or the link; or verify that {0} has been off since the witness "
+                        "failed, then run here: hapair confirm-down --force {0}",
+                        partner)};
+  }
   if (verdict == heartbeat::Verdict::unreachable) {
     return {std::move(why),
             fmt::format("repair the link; or verify that {0} is powered off, then run here: hapair confirm-down {0}",
@@ -52,6 +58,11 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
     why += view.copy_leases.clean(pool) ? ", and the witness does not answer" : ", which may have written alone";
   std::string to_do = view.partner.responds() ? "if the copies do not connect, repair the replication link or the disks"
                                               : fmt::format("bring {} back", partner);
+  if (own == CopyState::current && view.witness.required(pool) && view.copy_leases.clean(pool) &&
+      !view.copy_leases.read_clean(pool) && !view.partner.responds())
+    to_do += fmt::format(
+        "; or verify that it has been off since the witness failed, then run here: hapair confirm-down --force {}",
+        partner);
   if (own != CopyState::absent)
     to_do += fmt::format("; if the other copy of {0} is lost for good, run here: hapair drbd accept {0}", name);
   return {std::move(why), std::move(to_do)};

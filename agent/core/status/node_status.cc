@@ -30,14 +30,12 @@ void withhold_consent(const EngineState& view, PoolIndex pool, PublishedPool& en
 // Without the partner's status, only an owner that never gave the pool up can rule this out. Even the owner cannot if
 // the partner can take a pool from a running node: by lease, by Pacemaker's order or by disk reservation.
 bool may_run_on_partner(const EngineState& view, PoolIndex pool) {
-  if (view.partner.proven_down() || view.partner.confirmed_down() || view.partner.went_down_without(pool)) return false;
+  if (view.partner.proof().covers(pool)) return false;
   if (view.partner.responds() && view.partner.view()) return may_run(*view.partner.pool(pool));
   if (view.pools[pool].in(PoolState::serving)) return false;  // its permit is the proof
-  const PoolDurable& record = view.store.wanted(pool);
   const bool can_be_taken = view.config.policy.lease_arbiter != LeaseArbiter::none ||
                             view.config.policy.cluster_decides || view.config.pools[pool].reserves_disks;
-  return can_be_taken || record.owner != view.config.self || record.released || record.earlier_boot ||
-         !view.pools[pool].stopped_as_owner();
+  return can_be_taken || !view.ownership.kept_permit(pool);
 }
 
 // The last transition's text may be stale, because the partner may have lost the pool since.
@@ -125,7 +123,9 @@ PublishedView published_view(const EngineState& view, Instant now) {
   published.fences_on_request = view.config.policy.fences;
   published.maintenance_left_s =
       published.node_state == NodeState::maintenance ? view.inhibitions.maintenance_left_s(now) : 0;
-  published.lease_over = view.basis.lease_over();
+  const std::optional<LeaseTerms>& promised = view.store.wanted().pair.bound;
+  published.lease_over = promised ? promised->over : view.basis.lease_over();
+  published.lease = view.agreement.published();
   published.fence_timing = fence_timing(view.config.policy);
   published.fence_targets = view.config.policy.fence_targets;
   published.mailbox = view.basis.digest();
@@ -146,7 +146,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
                                                         : PoolOwner::nobody;
     entry.state = pool.state();
     // An offer is withdrawn the moment this node asks for the pool itself.
-    entry.released = record.released && pool.in(PoolState::released);
+    entry.released = record.released && pool.in(PoolState::released) && !view.partner.proof().covers(i);
     if (pool.in(PoolState::asking)) entry.request = PoolRequest::answer;
     if (pool.in(PoolState::requesting))
       entry.request = pool.overrides_vetoes() ? PoolRequest::hand_over_now : PoolRequest::hand_over;
@@ -161,12 +161,16 @@ PublishedView published_view(const EngineState& view, Instant now) {
     entry.unsynced = directives.pools[i].unsynced;
     entry.digest = view.config.pools[i].digest;
     entry.usage_digest = view.config.pools[i].usage_digest;
+    entry.full_digests = view.config.pools[i].full_digests;
+    entry.ballot_epoch = view.copy_leases.decided(i);
     entry.leased = view.leases.offered(i) && record.leased && view.store.wanted(i).leased;
     entry.unleased = view.leases.cancelling(i);
     published.replicates |= view.copies.replicated(i);
     if (!view.partner.view() || view.partner.view()->replicates) {
       entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
                     view.outdater.answered(i)};
+      // DRBD reports that only a moment after the witness has allowed it.
+      if (entry.copy.state == CopyState::current && view.witness.decided(i)) entry.copy.state = CopyState::sole;
       if (entry.copy.request == CopyRequest::none && view.copy_leases.awaits_acknowledgment(i))
         entry.copy.request = CopyRequest::prepare;
     }
@@ -181,6 +185,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
   const PoolMachine& pool = view.pools[index];
   const PoolDurable& record = view.store.durable(index);
   const PartnerPool* theirs = view.partner.responds() ? view.partner.pool(index) : nullptr;
+  const bool under_node_lease = view.node_lease.binds(index) && pool.held_here();
   return {.state = pool.state(),
           .since = pool.since(),
           .owner = record.owner,
@@ -197,9 +202,9 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
                            : std::nullopt,
           .network_problem = view.network.problem(index),
           .giveback_due = view.moves.vetoed(index) ? std::nullopt : view.moves.giveback_at(index),
-          .leased = view.store.leased(index),
-          .lease_over = view.leases.end_of(index),
-          .armed = view.partner_leases.expiry_possible(index),
+          .leased = view.store.leased(index) || under_node_lease,
+          .lease_over = under_node_lease ? view.node_lease.end_of(index) : view.leases.end_of(index),
+          .armed = view.partner_leases.expiry_possible(index) && !pool.held_here(),
           .expiry = view.source().expiry_at(index),
           .ordered = view.placement().order(index) == ClusterOrder::promoted,
           .may_be_held = view.store.doubtful() || view.store.in_any_version(index, std::mem_fn(&PoolDurable::held)),

@@ -85,8 +85,8 @@ std::string verdict_implication(const EngineState& view) {
     case Verdict::panicked:
     case Verdict::rebooted:
       if (std::ranges::any_of(view.pools, [](const PoolMachine& p) { return p.state() == PoolState::elsewhere; }) &&
-          automatic.empty() && view.ownership.any_rebooted()) {
-        return "it rebooted or panicked; takeover starts after its next status update, without fencing";
+          automatic.empty() && view.partner.proof().is_from(ProofSource::reboot)) {
+        return "it rebooted or panicked; takeover starts without fencing";
       }
       if (view.partner.verdict() == Verdict::rebooted)
         return "it is booting, so it is not fenced; it will ask this node before it starts a pool";
@@ -99,16 +99,13 @@ std::string verdict_implication(const EngineState& view) {
         return fmt::format("its pools are claimed {}; those under a lease start when the lease expires",
                            after(policy.takeover_hold));
       }
-      if (view.partner.went_down_with_pools() && automatic.empty()) {
+      if (view.partner.may_be_rebooting() && automatic.empty()) {
         return fmt::format(
             "it shut down cleanly and kept its pools; they are taken over when it boots, or by fencing {}",
             after(policy.reboot_silent));
       }
-      if (automatic.empty() && std::ranges::all_of(std::views::iota(PoolIndex{0}, view.pools.size()),
-                                                   [&](PoolIndex i) { return view.partner.went_down_without(i); })) {
-        return fmt::format("it shut down cleanly; for a pool that is not served it is fenced only {}",
-                           after(policy.reboot_silent));
-      }
+      if (view.partner.proof().is_from(ProofSource::shutdown))
+        return "it gave up every pool and shut down, so it need not be fenced";
       if (automatic.empty() && view.rules.disks_decide()) {
         return fmt::format(
             "takeover starts as soon as it is proven down; without proof it is fenced {} and it shows no life on the "

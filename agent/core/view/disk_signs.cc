@@ -93,7 +93,7 @@ void DiskSigns::check_own_sign(Instant now) {
 void DiskSigns::follow_silence(Instant now, bool resumed) {
   const bool agreed = offered() && partner_.view() && partner_.view()->shows_life;
   if (std::exchange(agreed_, agreed) && !agreed) disagreed_at_ = now;
-  const bool silent = (is_silent(partner_.verdict()) || partner_.deaf()) && !partner_.proven_down();
+  const bool silent = is_silent(partner_.verdict()) || partner_.deaf();
   if (!silent || !enabled()) return watch_.reset();
   const Instant began_at = partner_.silence().turns_since();
   if (!watch_ || watch_->began_at != began_at) {
@@ -113,21 +113,21 @@ void DiskSigns::follow_silence(Instant now, bool resumed) {
   const bool trouble = troubled();
   if (std::exchange(watch_->troubled, trouble) == trouble) return;
   if (trouble) watch_->disturbed_before = watch_->disturbed_at;
-  if (trouble && watch_->must_yield && !std::exchange(watch_->trouble_logged, true))
+  if (trouble && watch_->must_yield && !partner_.proven_down() && !std::exchange(watch_->trouble_logged, true))
     out_.log(now, partner_.decision(), msg::SignsDisturbed{});
   const bool brief = !trouble && now - watch_->disturbed_at.value_or(now) < config_.policy.silence / 3;
   watch_->disturbed_at = brief ? watch_->disturbed_before : now;
 }
 
-// A partner that has shut down needs no signs, because it will not fence until it has heard this node again.
+// A partner that is down needs signs too, because it may boot without a link and read them.
 bool DiskSigns::wants_to_give() const {
   if (!enabled() || !reserves()) return false;
   if (!watch_) return (reserved_pools_in_service() & ~tested_) != 0 && partner_.responds();
-  return !withholds_signs() && !partner_.went_down();
+  return !withholds_signs();
 }
 
 bool DiskSigns::partner_may_hold_disks() const {
-  return watch_ && reserves() && !partner_.went_down() &&
+  return watch_ && reserves() && !partner_.proven_down() &&
          any_in(pools_, PoolState::unsettled, PoolState::elsewhere, PoolState::released);
 }
 
@@ -146,6 +146,10 @@ void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
   if (wants_to_give() && giving_.begin(now)) {
     testing_ = reserved_pools_in_service();
     out_.send(GiveSign{});
+  }
+  if (!wants_to_read() && watch_) {
+    watch_->reading.reset();
+    watch_->partner_lives = false;
   }
   if (wants_to_read() && reading_.begin(now)) out_.send(ReadSigns{});
 }
@@ -177,10 +181,12 @@ void DiskSigns::on_read(Instant now, const SignsRead& answer) {
   if (!watch_ || began_at < watch_->began_at) return;
   Watch& watch = *watch_;
   const std::optional<SignsRead> before = std::exchange(watch.reading, answer);
-  watch.read_at = began_at;
+  const Instant previous_read = std::exchange(watch.read_at, began_at);
+  if (!before) watch.read_since = began_at;
   if (before != answer) watch.unchanged_since = now;
   const bool moved = before && before->count && answer.count && before->reach == answer.reach && before != answer;
   if (moved) watch.last_life_at = now;
+  if (moved) watch.signed_after = previous_read;
   const bool lives = moved || (watch.partner_lives && !watched_long_enough());
   if (std::exchange(watch.partner_lives, lives) != lives) out_.log(now, partner_.decision(), msg::LifeOnDisks{lives});
 }
@@ -195,8 +201,31 @@ bool DiskSigns::watched_long_enough() const {
 bool DiskSigns::undecided() const {
   if (!watch_ || !watch_->must_yield || !reserves()) return false;
   // Readings that keep changing between answers and errors must not hold a fence back for ever.
-  const bool gave_up = watch_->reading && watch_->read_at >= watch_->last_life_at + 3 * config_.policy.silence;
+  const bool gave_up = watch_->reading && watch_->read_at >= std::max(watch_->last_life_at, watch_->read_since) +
+                                                                 3 * config_.policy.silence;
   return !gave_up && (!watched_long_enough() || (!watch_->own && wants_to_give()));
+}
+
+bool DiskSigns::refutes(const DownProof& proof) const {
+  if (!watch_) return false;
+  const bool has_disks = watch_->reading && watch_->reading->count && watch_->read_at > proof.at;
+  return watch_->signed_after > proof.at || (proof.source == ProofSource::reservation && has_disks);
+}
+
+// Since an earlier proof, the partner may have booted alone and taken the disks. If this node is alone, the partner may
+// be doing so just now.
+bool DiskSigns::confirms(const DownProof& proof, Instant claimed_at) const {
+  if (!watch_ || !reserves()) return true;
+  const bool readable = watch_->reading && watch_->reading->reach != SignsRead::Reach::none;
+  if (proof.source == ProofSource::reservation && partner_.contact().alone())
+    return readable && watch_->read_at >= proof.at + config_.policy.silence;
+  return proof.at >= claimed_at - config_.policy.silence ||
+         (readable && !watch_->partner_lives && watched_long_enough());
+}
+
+bool DiskSigns::quiet_for(Duration time) const {
+  return watch_ && watch_->reading && watch_->reading->reach == SignsRead::Reach::all && !partner_lives() &&
+         watch_->read_at >= std::max(watch_->unchanged_since, watch_->last_life_at) + time;
 }
 
 bool DiskSigns::still_reading(Instant now) const {

@@ -48,6 +48,13 @@ class DiskSigns {
   [[nodiscard]] bool undecided() const;
   // The same for an operator's confirmation, which does not wait for disks that never answer.
   [[nodiscard]] bool still_reading(Instant now) const;
+  // Whether the readings show that the partner has the reserved disks despite the proof.
+  [[nodiscard]] bool refutes(const DownProof& proof) const;
+  // Whether a reserved pool that was claimed at that time may be started on the proof.
+  [[nodiscard]] bool confirms(const DownProof& proof, Instant claimed_at) const;
+  // Every reserved disk was read for so long, and none has changed.
+  [[nodiscard]] bool quiet_for(Duration time) const;
+  [[nodiscard]] bool partner_has_no_disks() const { return watch_ && watch_->reading && !watch_->reading->count; }
   // For rule 1: since when the partner has shown no sign of life. Empty if missing signs prove nothing.
   [[nodiscard]] std::optional<Instant> quiet_since() const;
   // For the second rule: when this node lost or regained the disks or its clients. If its signs are slow, the
@@ -80,6 +87,8 @@ class DiskSigns {
     std::optional<Instant> disturbed_before{};  // disturbed_at before the current trouble began
     std::optional<SignGiven::Result> own{};
     std::optional<SignsRead> reading{};
+    std::optional<Instant> signed_after{};
+    Instant read_since{};
     Instant read_at{};          // when the newest reading began
     Instant unchanged_since{};  // when the first identical reading ended
   };

@@ -18,11 +18,11 @@ msg::Wording wording_for(const EnginePolicy& policy) {
 }
 
 std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& basis, const PartnerLeases& theirs,
-                                               WitnessBallots& witness) {
+                                               WitnessBallots& witness, NodeSlot& node_slot) {
   switch (s.config.policy.lease_arbiter) {
     case LeaseArbiter::mailbox:
       return std::make_unique<MailboxSource>(s.config, s.out, s.store, s.partner, s.pools, basis, theirs, s.copy_leases,
-                                             witness);
+                                             witness, node_slot);
     case LeaseArbiter::quorum:
       return std::make_unique<QuorumSource>(s.config, s.out, s.lifecycle, s.store, s.partner, s.pools, basis, theirs);
     case LeaseArbiter::none:
@@ -33,10 +33,10 @@ std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& b
 
 std::unique_ptr<Placement> make_placement(PairState& s, const LeaseSource& source, const PowerPoll& power) {
   if (!s.config.policy.cluster_decides)
-    return std::make_unique<PairPlacement>(s.config, s.inhibitions, s.partner, s.ownership, s.pools, s.copies, source);
+    return std::make_unique<PairPlacement>(s.config, s.inhibitions, s.partner, s.pools, s.copies, source);
   return std::make_unique<PacemakerPlacement>(
       s.out, s.lifecycle, s.store, s.poison, s.partner, s.ownership, s.pools,
-      ClusterNotifier(s.config, s.out, s.lifecycle, s.strain, s.store, s.partner, s.ownership, power));
+      ClusterNotifier(s.config, s.out, s.lifecycle, s.strain, s.store, s.partner, power));
 }
 
 }  // namespace
@@ -44,7 +44,7 @@ std::unique_ptr<Placement> make_placement(PairState& s, const LeaseSource& sourc
 EngineState::EngineState(const EngineConfig& initial)
     : PairState(initial, wording_for(initial.policy)),
       basis(config, out, store, config.policy.lease_arbiter != LeaseArbiter::none),
-      source_(make_lease_source(*this, basis, partner_leases, witness)),
+      source_(make_lease_source(*this, basis, partner_leases, witness, node_slot)),
       placement_(make_placement(*this, *source_, power)) {}
 
 PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
@@ -66,24 +66,35 @@ PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
           .partner_responds = partner.responds(),
           .evacuating = evacuation.active(),
           .partner_can_take = partner_can_take(pool),
-          .partner_heard = partner.status().heard(),
+          .may_claim_unsettled = pools[pool].in(PoolState::unsettled) && rules.may_claim_unsettled(now, pool),
+          .partner_proven_down = partner.proof().covers(pool),
           .partner_failed = theirs != nullptr && theirs->failed_there && holds_nothing(*theirs),
           .partner_silent = is_silent(partner.verdict()),
-          .partner_reads_off = power.reads_off() && now >= lifecycle.partner_wait_ends(),
           .partner_runs_above = ownership.partner_runs_above(pool),
-          .partner_obeyed_poison = history.last() && history.last()->by_partner,
-          .lease_expired = leases.expired(now, pool),
-          .lease_claimed = leases.claimed(pool),
-          .lost_to_claim = leases.lost_to_claim(pool),
+          .partner_obeyed_poison = history.last() && history.last()->by_partner && !partner.proof().covers(pool),
+          .lease_expired = leases.expired(now, pool) || !node_lease.allows_start(now, pool),
+          .lease_claimed = leases.claimed(pool) || node_lease.lost(now, pool),
+          .lost_to_claim = leases.lost_to_claim(pool) || node_lease.lost(now, pool),
           .epoch_to_claim = ownership.epoch_to_claim(pool, basis.enabled()),
           .next_serial = publisher.next_serial(),
           .offer_timeout = placement().offer_timeout(),
           .channel = partner.status().channel()};
 }
 
+// A partner that has shut down may still have a current copy, which would hold the start.
+const DownProof* EngineState::proof_for(PoolIndex pool) const {
+  const StoredProof& proof = partner.proof();
+  const bool copy_left = proof.is_from(ProofSource::shutdown) && copies.replicated(pool) &&
+                         copies.own(pool).state != CopyState::sole && !witness.available(pool);
+  // Only an operator can say that a machine without the pair's key is not the partner.
+  const bool doubted = answers_without_proof(partner.verdict()) && !proof.is_from(ProofSource::operator_);
+  const bool usable = proof.covers(pool) && !copy_left && !doubted && partner.verdict() != heartbeat::Verdict::unknown;
+  return usable ? &*proof.get() : nullptr;
+}
+
 // Only the partner itself can show that. A fence cannot: a hypervisor reports a suspended machine as off.
 bool EngineState::partner_unmounted(PoolIndex pool) const {
-  if (ownership.reboot_awaited(pool) || partner.went_down_without(pool)) return true;
+  if (partner.proof().is_from(ProofSource::reboot) || partner.proof().is_from(ProofSource::shutdown)) return true;
   const PartnerPool* theirs = partner.responds() ? partner.pool(pool) : nullptr;
   if (theirs == nullptr || theirs->in_use) return false;
   return theirs->state == PoolState::unsettled || theirs->state == PoolState::elsewhere ||

@@ -10,8 +10,9 @@
 #include "agent/core/fencing/fence_limit.h"
 #include "agent/core/fencing/power_poll.h"
 #include "agent/core/fencing/reset_limit.h"
-#include "agent/core/fencing/turn_memory.h"
+#include "agent/core/lease/lease_agreement.h"
 #include "agent/core/lease/lease_manager.h"
+#include "agent/core/lease/node_slot.h"
 #include "agent/core/pair/pair_state.h"
 #include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
@@ -37,6 +38,8 @@ class EngineState : public PairState {
     return pools[pool].holds(guard, facts(lifecycle.last_step(), pool));
   }
   [[nodiscard]] bool may_take_automatically(PoolIndex pool) const { return holds(pool, Guard::automatic_may_take); }
+  // The stored proof, if it is enough to start the pool; otherwise null.
+  [[nodiscard]] const DownProof* proof_for(PoolIndex pool) const;
   // There is evidence that the partner's kernel does not have the pool in use.
   [[nodiscard]] bool partner_unmounted(PoolIndex pool) const;
   // Why a poison order cannot be obeyed; otherwise empty.
@@ -46,13 +49,13 @@ class EngineState : public PairState {
   PartnerLeases partner_leases{config, store, poison, partner, pools, basis};
   FenceCoordinator fence;
   PowerPoll power;
-  TurnMemory turn_memory;
   FenceLimit limit{config, lifecycle, store};
   ResetLimit resets{config, store, partner, pools};
-  FenceHistory history{config, out, inhibitions, partner};
-  DownProofs down_proofs{config};
-  WitnessBallots witness{*this, basis};
-  WriteHolds write_holds{*this, out, publisher, down_proofs, witness};
+  FenceHistory history{config, out, inhibitions, partner, pools};
+  NodeLease node_lease{*this, basis, store, partner, publisher};
+  NodeSlot node_slot{*this, out, basis, node_lease, partner_leases};
+  WitnessBallots witness{*this, basis, partner_leases};
+  WriteHolds write_holds{*this, out, publisher, witness};
   CopyOutdater outdater{*this, out, fence};
 
  private:
@@ -61,6 +64,7 @@ class EngineState : public PairState {
 
  public:
   LeaseManager leases{*this, out, store, basis, partner_leases, *source_};
+  LeaseAgreement agreement{*this, store, publisher, basis, node_lease, partner_leases, *source_};
   ClientNetwork network{config, out, partner};
   DiskSigns signs{config, out, partner, pools, network};
   PlannedMoves moves{*this, out, fence, limit, network};

@@ -50,23 +50,64 @@ FenceRule FenceRules::decide(Instant now, PoolIndex pool) const {
   const bool claims = why != FenceReason::held_writes;
   return first_rule_against(
       {.reason = why,
-       .proof_at_hand = partner.confirmed_down() || (claims && view_.ownership.reboot_awaited(pool)),
+       .proof_at_hand = claims && view_.proof_for(pool) != nullptr,
        .shutting_down = view_.lifecycle.shutting_down(),
        .takeover_off = !policy.automatic_takeover || view_.inhibitions.blocks_takeover(pool) || view_.poison.pending(),
-       .partner_harmless = partner.wants_fence(pool) || partner.proven_down(),
-       .never_heard = claim(pool).alone,
+       .partner_asks = partner.wants_fence(pool),
+       .never_heard = never_heard(),
+       .disks_suffice = disks_suffice(pool),
+       .disks_quiet = disks_quiet(),
        .preempted = view_.signs.preempted(),
        .partner_lives = split() && view_.signs.partner_lives(),
        .only_partner_has_clients = partner_may_be_serving() && view_.network.only_partner_reachable(pool),
        .quorum_withholds = view_.source().withholds_fence(now),
        .only_partner_has_copy = only_copy_on_partner().has_value(),
        .signs_pending = split() && view_.signs.undecided(),
-       .only_lease_left =
-           claims && view_.partner_leases.expiry_possible(pool) && (!policy.fences || claim(pool).fence_failed),
+       .only_lease_left = only_lease_left(now, pool, why),
        .answer_pending = (view_.power.reads_off() && wants_power_state(now)) || view_.contact.pending(),
        .turn_has_come = now >= fence_at(now, pool),
        .devices_rest = view_.fence.phase() == FenceCoordinator::Phase::backing_off && view_.fence.failing(),
-       .limit_reached = !view_.fence.counted() && !partner.proven_down() && view_.limit.reached(now)});
+       .limit_reached = !view_.fence.counted() && view_.limit.reached(now) &&
+                        !(only_disks(pool) && view_.signs.partner_has_no_disks())});
+}
+
+// The witness decides between two bound nodes, and nothing else lets a bound node write alone.
+bool FenceRules::only_lease_left(Instant now, PoolIndex pool, FenceReason reason) const {
+  // Without the arbiter, only power readings can renew the lease that a start needs. A fence alone would only do harm.
+  if (reason == FenceReason::takeover && view_.node_lease.binds(pool) && view_.node_lease.needs_power_readings(now) &&
+      !view_.config.policy.queries_power)
+    return true;
+  if (reason != FenceReason::held_writes)
+    return view_.partner_leases.expiry_possible(pool) && (!view_.config.policy.fences || claim(pool).fence_failed);
+  return view_.node_lease.fresh(now) ? view_.witness.by_node_lease(pool) : view_.witness.required(pool);
+}
+
+bool FenceRules::never_heard() const {
+  const std::optional<Contact>& contact = view_.partner.contact().get();
+  return !contact || (split() && !contact->ended_at && tie_break().partner.acting > Duration{});
+}
+
+bool FenceRules::disks_suffice(PoolIndex pool) const {
+  return view_.config.policy.fences_disks && view_.config.pools[pool].reserves_disks && !only_daemon_lost(pool);
+}
+
+// If both nodes are alone, one of them goes first.
+bool FenceRules::disks_quiet() const {
+  const Duration turn = view_.config.own_side() == ccm::PairSide::lower ? Duration{} : 2 * view_.config.policy.silence;
+  return view_.store.wanted().pair.signs_tested && view_.signs.quiet_for(LastContact::kPartnerWait + turn) &&
+         view_.lifecycle.last_step() >= view_.partner.contact().wait_ends() + turn;
+}
+
+bool FenceRules::only_disks(PoolIndex pool) const {
+  return automatic(pool) && (never_heard() || only_copy_on_partner());
+}
+
+bool FenceRules::may_claim_unsettled(Instant now, PoolIndex pool) const {
+  const LastContact& contact = view_.partner.contact();
+  if (!contact.alone() || view_.proof_for(pool) != nullptr) return true;
+  if (now < contact.wait_ends() || !is_silent(view_.partner.verdict())) return false;
+  return view_.power.reads_off() || (disks_suffice(pool) && disks_quiet()) ||
+         (view_.partner_leases.node_armed() && view_.node_lease.fresh(now) && !view_.source().partner_is_member());
 }
 
 const Claim& FenceRules::claim(PoolIndex pool) const {
@@ -78,11 +119,7 @@ bool FenceRules::awaits_proof(PoolIndex pool) const {
   return view_.pools[pool].in(PoolState::fencing) || view_.write_holds.awaits_proof(pool);
 }
 
-bool FenceRules::automatic(PoolIndex pool) const {
-  const ClaimCause cause = claim(pool).cause;
-  return (cause == ClaimCause::verdict || cause == ClaimCause::request) && !view_.partner.wants_fence(pool) &&
-         !view_.partner.proven_down();
-}
+bool FenceRules::automatic(PoolIndex pool) const { return claim(pool).automatic() && !view_.partner.wants_fence(pool); }
 
 bool FenceRules::split() const { return view_.partner.verdict() == Verdict::unreachable || view_.partner.deaf(); }
 
@@ -103,18 +140,21 @@ std::optional<PoolIndex> FenceRules::only_copy_on_partner() const {
 bool FenceRules::wants_power_state(Instant now) const {
   if (!view_.config.policy.queries_power || view_.partner.verdict() != Verdict::unreachable) return false;
   if (!view_.placement().decides_takeovers()) return view_.placement().wants_power_state();
+  if (view_.node_lease.needs_power_readings(now) || lacks_proof()) return true;
+  const LastContact& contact = view_.partner.contact();
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    const std::optional<Instant> due = query_alone_at(i);
-    if (due && now >= *due && view_.may_take_automatically(i)) return true;
+    const bool waits = contact.alone() && now >= contact.wait_ends() && view_.pools[i].in(PoolState::unsettled);
+    if (waits && view_.may_take_automatically(i)) return true;
   }
-  return query_helps_writes(view_.power.number() + 1) || view_.fence.phase() == FenceCoordinator::Phase::backing_off ||
-         any_in(view_.pools, PoolState::fencing) ||
+  return view_.fence.phase() == FenceCoordinator::Phase::backing_off ||
          (view_.power.reads_off() && any_in(view_.pools, PoolState::claiming));
 }
 
-bool FenceRules::query_helps_writes(std::uint64_t query) const {
+bool FenceRules::lacks_proof() const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    if (view_.write_holds.depends_on_partner(i) && view_.down_proofs.query_counts(i, query)) return true;
+    if (view_.write_holds.depends_on_partner(i) ||
+        (view_.pools[i].in(PoolState::fencing) && view_.proof_for(i) == nullptr))
+      return true;
   }
   return false;
 }
@@ -132,14 +172,8 @@ std::optional<Instant> FenceRules::extra_turn_at() const {
   return view_.lifecycle.last_step() <= start + kRoundWindow ? std::optional(start) : std::nullopt;
 }
 
-std::optional<Instant> FenceRules::query_alone_at(PoolIndex pool) const {
-  const bool waits = view_.config.policy.queries_power && view_.pools[pool].in(PoolState::unsettled) &&
-                     !view_.partner.status().heard();
-  return waits ? std::optional(view_.lifecycle.partner_wait_ends()) : std::nullopt;
-}
-
 std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
-  if (!automatic(pool) || !split()) return std::nullopt;
+  if (!automatic(pool) || !split() || never_heard()) return std::nullopt;
   const std::optional<Turns> regular = turns_in(tie_break(), turns_since());
   const std::optional<Instant> extra = extra_turn_at();
   if (!regular || !extra) return regular;
@@ -179,7 +213,7 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
     due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
   }
   // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
-  if (view_.partner.went_down_without(pool) && view_.pools[pool].claims())
+  if (view_.partner.proof().is_from(ProofSource::shutdown) && view_.pools[pool].claims())
     due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
   const std::optional<Turns> own = turns(pool);
   const Duration delay = view_.config.policy.fence_delay;
@@ -193,7 +227,7 @@ Instant FenceRules::automatic_fence_at() const {
   Instant due = turns_since() + view_.partner.silence_timeout();
   if (!is_silent(verdict)) due = std::max(due, view_.partner.down_at().value_or(due));
   const bool mutual = split() || verdict == Verdict::ccm_gone || verdict == Verdict::storage_stalled;
-  if (mutual && !view_.partner.proven_down()) due += split_delay(tie_break());
+  if (mutual && !view_.partner.contact().alone()) due += split_delay(tie_break());
   return std::max(due, view_.partner.silence_over_at());
 }
 
@@ -202,40 +236,25 @@ TieBreak FenceRules::tie_break() const {
   const bool reachable =
       view_.partner.verdict() == Verdict::ccm_gone || view_.partner.verdict() == Verdict::storage_stalled;
   if (!reachable && view_.source().breaks_ties()) return {};
-  const EnginePolicy& policy = view_.config.policy;
-  EnginePolicy assumed = policy;  // used if the partner has published no timing
-  assumed.fence_delay = {};
-  assumed.measured_acting.reset();
-  const std::optional<PartnerView>& theirs = view_.partner.view();
-  const SplitTerms terms = kept_terms().value_or(
-      SplitTerms{.began = {},
-                 .own = fence_timing(policy),
-                 .partner = theirs && theirs->fence_timing ? *theirs->fence_timing : fence_timing(assumed)});
-  return {.own = terms.own,
-          .partner = terms.partner,
+  const std::optional<Contact>& contact = view_.partner.contact().get();
+  if (!contact) return {};
+  return {.own = contact->own,
+          .partner = contact->partner,
           .name_sorts_first = view_.config.own_side() == ccm::PairSide::lower,
-          .delay_configured = policy.fence_delay > Duration{},
-          .own_link_down = terms.own_link_down || view_.partner.silence().own_link_was_down()};
+          .delay_configured = view_.config.policy.fence_delay > Duration{},
+          .own_link_down = contact->own_link_down || view_.partner.silence().own_link_was_down()};
 }
 
-std::optional<SplitTerms> FenceRules::kept_terms() const { return split() ? view_.turn_memory.kept() : std::nullopt; }
-
+// Both nodes count from the end of their contact, even if a daemon was down then.
 Instant FenceRules::turns_since() const {
-  const std::optional<SplitTerms> kept = kept_terms();
-  return kept ? kept->began : view_.partner.silence().turns_since();
-}
-
-std::optional<SplitTerms> FenceRules::split_terms() const {
-  if (!split() || view_.partner.known_down()) return std::nullopt;
-  const TieBreak tie = tie_break();
-  if (tie.partner.acting == Duration{}) return std::nullopt;
-  return SplitTerms{turns_since(), tie.own, tie.partner, tie.own_link_down};
+  const std::optional<Contact>& contact = view_.partner.contact().get();
+  return split() && contact && contact->ended_at ? *contact->ended_at : view_.partner.silence().turns_since();
 }
 
 bool FenceRules::turns_fixed() const {
   const PartnerTracker& partner = view_.partner;
-  if (!split() || !partner.status().heard() || partner.known_down() || partner.went_down() ||
-      !view_.placement().decides_takeovers() || tie_break().partner.acting == Duration{}) {
+  if (!split() || partner.proven_down() || partner.went_down() || !view_.placement().decides_takeovers() ||
+      tie_break().partner.acting == Duration{}) {
     return false;
   }
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -247,7 +266,7 @@ bool FenceRules::turns_fixed() const {
 bool FenceRules::provable(PoolIndex pool) const {
   return view_.config.policy.fences ||
          (view_.partner_leases.expiry_possible(pool) && !view_.source().partner_keeps_lease()) ||
-         view_.partner.proven_down() || view_.partner.confirmed_down();
+         view_.proof_for(pool) != nullptr;
 }
 
 bool FenceRules::needs_confirmation(PoolIndex pool) const { return !view_.partner.responds() && !provable(pool); }

@@ -27,21 +27,20 @@ class FenceRules {
   // A pool that only the partner can serve, and may be serving.
   [[nodiscard]] std::optional<PoolIndex> only_copy_on_partner() const;
   [[nodiscard]] bool wants_power_state(Instant now) const;
-  // The answer to that power query could end a hold.
-  [[nodiscard]] bool query_helps_writes(std::uint64_t query) const;
+  // A claim or held writes wait for more than the stored proof.
+  [[nodiscard]] bool lacks_proof() const;
+  // A round for this pool must leave the partner's power alone.
+  [[nodiscard]] bool only_disks(PoolIndex pool) const;
+  // Whether a pool whose owner is not agreed may be claimed. A node that is alone needs a third party for that.
+  [[nodiscard]] bool may_claim_unsettled(Instant now, PoolIndex pool) const;
   // The claim is automatic, and the partner's kernel and resources may be healthy.
   [[nodiscard]] bool only_daemon_lost(PoolIndex pool) const;
-  // When this node begins to query the power of a partner that it has not heard. Nothing if the pool does not need
-  // that.
-  [[nodiscard]] std::optional<Instant> query_alone_at(PoolIndex pool) const;
   // The earliest start of a round for this claim, from `now` on.
   [[nodiscard]] Instant fence_at(Instant now, PoolIndex pool) const;
   // This node's turns to fence. Empty unless the claim is automatic and the partner may also be about to fence.
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
-  // Empty unless the partner may be taking turns.
-  [[nodiscard]] std::optional<SplitTerms> split_terms() const;
   // This node may want to fence, and the partner may be taking turns by the timing that it last heard.
   [[nodiscard]] bool turns_fixed() const;
   // Signs of life on the disks decide whether the silent partner is fenced.
@@ -58,7 +57,10 @@ class FenceRules {
   [[nodiscard]] bool partner_may_be_serving() const;
   [[nodiscard]] bool automatic(PoolIndex pool) const;
   [[nodiscard]] bool split() const;
-  [[nodiscard]] std::optional<SplitTerms> kept_terms() const;
+  [[nodiscard]] bool never_heard() const;
+  [[nodiscard]] bool disks_suffice(PoolIndex pool) const;
+  [[nodiscard]] bool disks_quiet() const;
+  [[nodiscard]] bool only_lease_left(Instant now, PoolIndex pool, FenceReason reason) const;
   [[nodiscard]] Instant turns_since() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.
   [[nodiscard]] std::optional<Instant> extra_turn_at() const;

@@ -11,6 +11,7 @@
 #include <ranges>
 
 #include "agent/base/os/printable.h"
+#include "agent/base/state/hold_cause.h"
 #include "agent/daemon/control/control_rights.h"
 #include "ccm/base/join.h"
 #include "ccm/base/unix_socket.h"
@@ -382,8 +383,10 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
 void ControlServer::inhibit(ControlConnection& connection, const control::v1::InhibitRequest& request, Reply& reply) {
   const auto what = inhibited_from(request.what(), reply);
   if (!what) return;
-  OperatorCommand command{
-      .kind = OperatorCommand::Kind::inhibit, .what = *what, .reason = printable_line(request.reason())};
+  OperatorCommand command{.kind = OperatorCommand::Kind::inhibit,
+                          .what = *what,
+                          .reason = printable_line(request.reason()),
+                          .cause = cause_of(request)};
   if (request.seconds() != 0) command.length = std::chrono::seconds(request.seconds());
   act(connection, std::move(command), {}, reply);
 }
@@ -420,7 +423,8 @@ void ControlServer::operate(const control::v1::OperationRequest& request, const 
        .reason = printable_line(request.reason(), kReasonBytes - 4),
        .length = request.seconds() == 0 ? std::nullopt : std::optional(std::chrono::seconds(request.seconds())),
        .node = printable_line(request.node(), 64),
-       .resource = printable_line(request.resource(), 64)},
+       .resource = printable_line(request.resource(), 64),
+       .cause = cause_of(request)},
       pools, reply);
 }
 

@@ -6,6 +6,7 @@
 #include <bit>
 #include <cstring>
 #include <utility>
+#include "agent/base/state/hold_cause.h"
 #include "agent/core/model/inhibition.h"
 #include "ccm/base/crc32c.h"
 
@@ -25,7 +26,8 @@ struct HoldEntryLayout {
   std::int64_t since_wall_us = 0;
   std::int64_t ends_ns = 0;
   std::uint8_t kind = 0;
-  std::array<std::uint8_t, 7> zeros{};
+  std::uint8_t cause = 0;  // 0 if `reason` implies it, as it does for earlier releases
+  std::array<std::uint8_t, 6> zeros{};
   std::array<char, 32> subject{};
   std::array<char, kByBytes> by{};
   std::array<char, kReasonBytes> reason{};
@@ -59,6 +61,7 @@ std::vector<std::byte> encode_holds(const HoldNoteMap& notes, const ClockReading
     HoldEntryLayout entry{.since_wall_us = note.since_wall_us,
                           .ends_ns = note.ends ? std::max<std::int64_t>(ns_of(*note.ends), 1) : 0,
                           .kind = std::to_underlying(key.kind)};
+    if (note.cause != hold_cause({}, note.reason)) entry.cause = std::to_underlying(note.cause);
     key.subject.copy(entry.subject.data(), entry.subject.size());
     note.by.copy(entry.by.data(), entry.by.size());
     note.reason.copy(entry.reason.data(), entry.reason.size());
@@ -88,7 +91,8 @@ std::expected<HoldNoteMap, std::string> decode_holds(std::span<const std::byte> 
     HoldNote& note = notes[{static_cast<HoldKind>(entry.kind), text_in(entry.subject)}];
     note = {text_in(entry.by), text_in(entry.reason), entry.since_wall_us};
     if (entry.ends_ns != 0) note.ends = instant_of_ns(entry.ends_ns) + shift;
-    if (note.reason == kPairStopReason && header.boot_id != clocks.boot_id) note.ends = clocks.now;
+    note.cause = stored_hold_cause(entry.cause, note.reason);
+    if (note.cause == HoldCause::pair_stop && header.boot_id != clocks.boot_id) note.ends = clocks.now;
   }
   return notes;
 }

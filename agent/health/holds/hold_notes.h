@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "agent/core/model/inhibition.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -18,14 +19,6 @@ namespace hapair::agent {
 enum class HoldKind : std::uint8_t { stopped = 0, pinned = 1, pool_maintenance = 2, standby = 3 };
 inline constexpr std::uint8_t kHoldKinds = 4;
 std::string_view text_of(HoldKind kind);
-
-// These reasons are stored, and mark the holds that hapair's own commands set.
-// A pool that is stopped for this reason starts again after a node's next boot.
-inline constexpr std::string_view kPairStopReason = "the pair is stopped until a node boots";
-// The standby of a node that has missed a change ends with `hapair apply`. With the second reason, an operator had set
-// the standby before, so it stays.
-inline constexpr std::string_view kOutdatedFileReason = "its configuration is outdated";
-inline constexpr std::string_view kOutdatedInStandbyReason = "its configuration is outdated, and it was in standby";
 
 struct HoldKey {
   HoldKind kind = HoldKind::stopped;
@@ -39,6 +32,7 @@ struct HoldNote {
   std::string reason;
   std::int64_t since_wall_us = 0;  // of two notes for one hold, the later one counts
   std::optional<Instant> ends{};
+  HoldCause cause = HoldCause::operator_;
 
   bool operator==(const HoldNote&) const = default;
 };

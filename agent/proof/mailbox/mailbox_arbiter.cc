@@ -54,6 +54,7 @@ void MailboxArbiter::seen(PoolIndex pool) {
     preconditions_.mailbox = mailbox;
     step_(preconditions_);
   }
+  if (pool == pools_) return;  // the node slot
   const std::optional<ccm::OwnershipDecision>& mine = mine_(pool);
   if (!mine) return;
   if (const auto newest = disks_->newest_read(pool, *mine)) step_(OwnershipSeen{pool, *newest});

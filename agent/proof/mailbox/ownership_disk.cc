@@ -74,10 +74,11 @@ struct OwnershipDisk::Shared {
 };
 
 ccm::SlotPlace OwnershipDisk::Shared::place_of(const DiskJob& job, ccm::PairSide of) const {
+  const bool for_node = job.pool == settings.pools.size();
   return {.of = settings.of,
           .writer = of,
-          .pool = settings.pools.at(job.pool),
-          .pool_place = static_cast<std::uint8_t>(job.pool),
+          .pool = for_node ? PoolName() : settings.pools.at(job.pool),
+          .pool_place = static_cast<std::uint8_t>(for_node ? ccm::kNodeSlotPlace : job.pool),
           .disk = settings.place,
           .disks = settings.disks};
 }
@@ -197,7 +198,7 @@ OwnershipDisk::OwnershipDisk(sd_event* loop, const OwnershipDiskSettings& settin
       deadline_(settings.deadline),
       on_answer_(std::move(on_answer)),
       shared_(std::make_shared<Shared>()),
-      sights_(settings.pools.size()) {
+      sights_(settings.pools.size() + 1) {
   shared_->settings = settings;
   shared_->own = ccm::side_of(settings.of.node, settings.of.partner);
   shared_->answered = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
@@ -290,12 +291,12 @@ void OwnershipDisk::note_slots(const DiskAnswer& answer) {
   if (answer.error == 0 && answer.job.kind != DiskJob::Kind::write) sights_.at(answer.job.pool) = answer.observed;
 }
 
-// The first pool that has a slot in `state`.
+// The first pool that has a slot in `state`. The node slot has an empty name.
 std::optional<PoolName> OwnershipDisk::pool_with(SlotObservation::State state) const {
   for (PoolIndex i = 0; i < sights_.size(); ++i) {
     const std::optional<DiskObservation>& observed = sights_[i];
     if (observed && (observed->own.state == state || observed->partner.state == state))
-      return shared_->settings.pools[i];
+      return i < shared_->settings.pools.size() ? shared_->settings.pools[i] : PoolName();
   }
   return std::nullopt;
 }
@@ -320,7 +321,7 @@ std::string OwnershipDisk::trouble() const {
            "nodes, one at a time";
   }
   if (const auto pool = pool_with(SlotObservation::State::unreadable)) {
-    return device_ + ": the ownership slot for " + pool->text() +
+    return device_ + ": the ownership slot for " + (pool->empty() ? "the nodes" : pool->text()) +
            " is unusable, so the disk does not count for its lease; run hapair mailbox check";
   }
   return {};

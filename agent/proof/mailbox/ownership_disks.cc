@@ -12,7 +12,7 @@ OwnershipDisks::OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& set
   HAPAIR_CHECK(settings.pools.size() <= ccm::kMaxPools, "the configuration was checked");
   const ccm::PairSide own = ccm::side_of(settings.of.node, settings.of.partner);
   const std::size_t n = settings.devices.size();
-  for (std::size_t i = 0; i < settings.pools.size(); ++i) {
+  for (std::size_t i = 0; i <= settings.pools.size(); ++i) {
     pools_.push_back({.ballot = OwnershipBallot({.own = own,
                                                  .disks = n,
                                                  .run_id = settings.run_id,

@@ -25,7 +25,7 @@ namespace hapair::agent {
 struct OwnershipDisksSettings {
   std::vector<std::string> devices;  // one or three (deciding_disks), in the order of the configuration
   ccm::DiskPair of;
-  std::vector<PoolName> pools;  // in the order of the configuration; at most kMaxPools
+  std::vector<PoolName> pools;  // in the order of the configuration; at most kMaxPools. The node slot follows them.
   ccm::Key pair_key;
   std::uint64_t run_id = 0;  // identifies this run: random, never 0
   Duration disk_deadline{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include "agent/base/state/hold_cause.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/render/merged_history.h"
 #include "ccm/base/enum_text.h"
@@ -74,6 +75,7 @@ std::expected<Request, std::string> operation_asked(const std::string& body) {
   } else if (action == "maintenance-on") {
     request.mutable_inhibit()->set_what("maintenance");
     request.mutable_inhibit()->set_reason(json.value("reason", ""));
+    agent::set_cause(*request.mutable_inhibit(), agent::HoldCause::operator_);
     request.mutable_inhibit()->set_seconds(json.value("seconds", 0U));
   } else {
     control::v1::OperationRequest& operation = *request.mutable_operation();
@@ -82,6 +84,7 @@ std::expected<Request, std::string> operation_asked(const std::string& body) {
     operation.set_node(json.value("node", ""));
     operation.set_resource(json.value("resource", ""));
     operation.set_reason(json.value("reason", ""));
+    agent::set_cause(operation, agent::HoldCause::operator_);
     operation.set_seconds(json.value("seconds", 0U));
   }
   return request;

@@ -8,6 +8,11 @@
 #include "ccm/base/enum_text.h"
 
 namespace hapair::cli {
+namespace {
+
+constexpr std::size_t kFindingIndent = 12;
+
+}  // namespace
 
 int health_code(const control::v1::Health& health) {
   return health.level() == agent::HealthLevel::ok         ? 0
@@ -26,22 +31,25 @@ std::string verdict_text(const control::v1::Health& health, const Style& style) 
 // A next step is not wrapped, so that its command can be copied.
 std::string findings_text(const google::protobuf::RepeatedPtrField<control::v1::HealthFinding>& findings,
                           const Style& style) {
-  constexpr std::size_t kIndent = 12;
   std::string out;
   for (int i = 0; i < findings.size(); ++i) {
     const control::v1::HealthFinding& finding = findings[i];
-    out += toned(padded("  " + finding.level(), kIndent),
+    out += toned(padded("  " + finding.level(), kFindingIndent),
                  finding.level() == agent::HealthLevel::critical ? Tone::bad : Tone::caution, style) +
-           wrapped(finding.text(), kIndent, style.width) + "\n";
+           wrapped(finding.text(), kFindingIndent, style.width) + "\n";
     const bool shared = i + 1 < findings.size() && findings[i + 1].next_step() == finding.next_step();
     if (!shared && !finding.next_step().empty())
-      out += std::string(kIndent, ' ') + "Next: " + finding.next_step() + "\n";
+      out += std::string(kFindingIndent, ' ') + "Next: " + finding.next_step() + "\n";
   }
   return out;
 }
 
 std::string health_text(const control::v1::Health& health, const Style& style) {
-  return verdict_text(health, style) + findings_text(health.findings(), style);
+  const std::string fences =
+      health.recent_fences().empty()
+          ? ""
+          : padded("  note", kFindingIndent) + wrapped(health.recent_fences(), kFindingIndent, style.width) + "\n";
+  return verdict_text(health, style) + findings_text(health.findings(), style) + fences;
 }
 
 std::string uncovered_text(const control::v1::Health& health, const Style& style) {

@@ -2,9 +2,11 @@
 
 #include <sys/stat.h>
 #include <unistd.h>
+#include <ranges>
 
 #include <chrono>
 #include <utility>
+#include <vector>
 #include "agent/base/os/text.h"
 #include "agent/core/model/health_level.h"
 #include "ccm/base/replace_file.h"
@@ -25,19 +27,24 @@ std::string problem_in(const ProcessResult& result) {
 }  // namespace
 
 std::optional<WitnessRecord> read_agreement(const std::string& file) {
-  const auto text = read_file(file, 2 * kNumberBytes);
+  const auto text = read_file(file, 3 * kNumberBytes);
   if (!text) return std::nullopt;
   if (text->empty()) return WitnessRecord{};
-  const std::size_t blank = text->find(' ');
-  const auto epoch = parse_number<std::uint64_t>(text->substr(0, blank));
-  const auto promised_on = parse_number<std::uint64_t>(text->substr(blank + 1));
-  if (blank == std::string::npos || !epoch || *epoch > kHighestKeptEpoch || !promised_on) return std::nullopt;
-  return WitnessRecord{Epoch(*epoch), *promised_on};
+  // Release 0.4.0 writes only the first two numbers.
+  std::vector<std::uint64_t> numbers;
+  for (const auto word : std::views::split(*text, ' ')) {
+    const auto number = parse_number<std::uint64_t>(std::string_view(word.begin(), word.end()));
+    if (!number) return std::nullopt;
+    numbers.push_back(*number);
+  }
+  if (numbers.size() < 2 || numbers.size() > 3 || numbers[0] > kHighestKeptEpoch) return std::nullopt;
+  return WitnessRecord{Epoch(numbers[0]), numbers[1], numbers.size() == 3 ? numbers[2] : 0};
 }
 
 std::string agreement_text(const WitnessRecord& record) {
-  const auto& [harmless, promised_on] = record;
-  return record == WitnessRecord{} ? "" : std::to_string(harmless.value()) + " " + std::to_string(promised_on);
+  if (record == WitnessRecord{}) return "";
+  const std::string text = std::to_string(record.harmless.value()) + " " + std::to_string(record.promised_on);
+  return record.witness == 0 ? text : text + " " + std::to_string(record.witness);
 }
 
 ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {

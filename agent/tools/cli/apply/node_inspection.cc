@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include "agent/base/os/run_to_end.h"
+#include "agent/base/state/hold_cause.h"
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
@@ -61,7 +62,8 @@ void plan_holds(const agent::AgentConfig& active, const agent::AgentConfig& next
                 const control::v1::StatusReply& status, NodePlan& plan) {
   const bool adds =
       std::ranges::any_of(next.pools, [&](const auto& pool) { return pool_document(active, pool.name).is_null(); });
-  if (adds && std::ranges::count(status.health().holds(), agent::kPairStopReason, &control::v1::Hold::reason) > 0)
+  if (adds &&
+      std::ranges::count(status.health().holds(), agent::HoldCause::pair_stop, agent::cause_of<control::v1::Hold>) > 0)
     plan.ignored_hold = "the pair is stopped, and the new pool would start";
   for (const auto& pool : status.pools()) {
     if (std::ranges::count(plan.removed_pools, pool.name()) == 0) continue;

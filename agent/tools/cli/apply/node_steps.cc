@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iostream>
 #include <iterator>
+#include "agent/base/state/hold_cause.h"
 #include "agent/health/hold_list.h"
 #include "agent/tools/cli/apply/backup_collection.h"
 #include "agent/tools/cli/apply/daemon_control.h"
@@ -124,8 +125,8 @@ StepResult set_takeover_hold(const Common& common, bool hold) {
   control::v1::Request request;
   if (hold && !disabled) {
     request.mutable_inhibit()->set_what("takeover");
-    request.mutable_inhibit()->set_reason(std::string(agent::kApplyHoldReason));
-  } else if (!hold && disabled && found->reason() == agent::kApplyHoldReason) {
+    agent::set_cause(*request.mutable_inhibit(), agent::HoldCause::apply);
+  } else if (!hold && disabled && agent::cause_of(*found) == agent::HoldCause::apply) {
     request.mutable_allow()->set_what("takeover");
   } else {
     return {};
@@ -140,15 +141,15 @@ StepResult set_partner_hold(const Common& common, bool hold) {
   const control::v1::Hold* outdated = agent::outdated_file_hold(status->health());
   if ((outdated != nullptr) == hold) return {};
   const std::string node = hold ? status->partner() : outdated->subject();
-  const bool by_operator =
-      hold ? std::ranges::count(status->standby(), node) > 0 : outdated->reason() == agent::kOutdatedInStandbyReason;
+  const bool by_operator = hold ? std::ranges::count(status->standby(), node) > 0
+                                : agent::cause_of(*outdated) == agent::HoldCause::outdated_in_standby;
   control::v1::Request request;
   control::v1::OperationRequest& operation = *request.mutable_operation();
   operation.set_action(hold || by_operator ? "standby-on" : "standby-off");
   operation.set_node(node);
   operation.set_ignore_vetoes(!hold);
   if (hold)
-    operation.set_reason(std::string(by_operator ? agent::kOutdatedInStandbyReason : agent::kOutdatedFileReason));
+    agent::set_cause(operation, by_operator ? agent::HoldCause::outdated_in_standby : agent::HoldCause::outdated_file);
   if (auto sent = send_command(common, request); !sent || !hold) return sent;
   return as_step_result(wait_for_stored_standby(common));
 }

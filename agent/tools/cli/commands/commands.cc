@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "agent/base/state/hold_cause.h"
 #include "agent/tools/cli/commands/outcome.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/fleet_text.h"
@@ -65,6 +66,7 @@ Exit inhibit(const Common& common, const InhibitOptions& options) {
   auto& inhibit = *request.mutable_inhibit();
   inhibit.set_what(options.what);
   inhibit.set_reason(options.hold.reason);
+  agent::set_cause(inhibit, agent::HoldCause::operator_);
   const auto seconds = options.hold.seconds();
   if (!seconds) return complain(common, seconds.error());
   inhibit.set_seconds(*seconds);

@@ -3,6 +3,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <memory>
+#include "agent/base/state/hold_cause.h"
 #include "agent/health/holds/hold_notes.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/outcome.h"
@@ -19,7 +20,8 @@ using PoolNames = std::vector<std::string>;
 
 bool is_stopped_with_pair(const StatusReply& status, const std::string& pool) {
   return std::ranges::any_of(status.health().holds(), [&pool](const control::v1::Hold& hold) {
-    return hold.kind() == agent::HoldKind::stopped && hold.subject() == pool && hold.reason() == agent::kPairStopReason;
+    return hold.kind() == agent::HoldKind::stopped && hold.subject() == pool &&
+           agent::cause_of(hold) == agent::HoldCause::pair_stop;
   });
 }
 
@@ -49,7 +51,7 @@ std::string request_change(const Common& common, const StatusReply& status, cons
     control::v1::Request request;
     request.mutable_operation()->set_action(stop ? "pool-stop" : "pool-start");
     request.mutable_operation()->set_pool(pool);
-    if (stop) request.mutable_operation()->set_reason(std::string(agent::kPairStopReason));
+    if (stop) agent::set_cause(*request.mutable_operation(), agent::HoldCause::pair_stop);
     const auto reply = ask(common, request);
     if (!reply || !reply->command().accepted())
       append_item(refusals, pool + ": " + (reply ? reply->command().reason() : reply.error().text), "; ");

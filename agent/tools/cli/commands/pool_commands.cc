@@ -1,6 +1,7 @@
 // `hapair pool` and `hapair standby`.
 #include <memory>
 
+#include "agent/base/state/hold_cause.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/hold_options.h"
@@ -37,6 +38,7 @@ Exit run_operation(const Common& common, const std::string& action, const Operat
   what.set_node(options.node);
   what.set_ignore_vetoes(options.ignore_vetoes);
   what.set_reason(options.hold.reason);
+  agent::set_cause(what, agent::HoldCause::operator_);
   what.set_seconds(*seconds);
   return run_command(common, request, options.wait ? wait : Wait());
 }

@@ -104,7 +104,7 @@ TEST_F(AForecast, a_split_holds_drbd_writes_if_both_nodes_show_life_on_reserved_
   config_.pools.resize(3, config_.pools.front());
   config_.pools[0].resources[0].type = "ocf:hapair:drbd";
   config_.pools[1].resources[0].kind = config_.pools[2].resources[0].kind = ResourceKind::reservation;
-  EXPECT_FALSE(listed()) << "alpha has no reserved pool, so it is fenced";
+  EXPECT_TRUE(listed()) << "alpha may have been given a reserved pool";
   config_.pools[2].home = config_.pair.node;
   EXPECT_TRUE(listed());
   add_channel("mailbox", "/dev/sdw", milliseconds(100));
@@ -116,8 +116,6 @@ TEST_F(AForecast, a_split_holds_drbd_writes_if_both_nodes_show_life_on_reserved_
 TEST_F(AForecast, a_bmc_whose_plug_is_its_address_is_not_an_outlet) {
   config_.fencing.devices.front().options = {{"plug", "192.0.2.9"}, {"port_as_ip", "1"}};
   EXPECT_EQ(std::ranges::count(uncovered_failures(config_), mains_lost, &Uncovered::kind), 1);
-  use_leases(ArbiterKind::mailbox, seconds(10));
-  EXPECT_EQ(std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind), 1);
 }
 
 TEST_F(AForecast, a_bmc_with_an_unused_plug_is_not_an_outlet) {
@@ -128,17 +126,11 @@ TEST_F(AForecast, a_bmc_with_an_unused_plug_is_not_an_outlet) {
   EXPECT_EQ(std::ranges::count(uncovered_failures(config_), mains_lost, &Uncovered::kind), 0);
 }
 
-TEST_F(AForecast, a_failure_during_a_handover_needs_an_operator_if_the_pair_relies_on_leases) {
-  const auto listed = [this] {
-    return std::ranges::count(uncovered_failures(config_), handover_lost, &Uncovered::kind) > 0;
-  };
-  EXPECT_FALSE(listed()) << "mains-lost includes it";
+TEST_F(AForecast, ANodeThatReturnsAloneNeedsAThirdParty) {
+  EXPECT_EQ(of(returns_alone), manual);
   use_leases(ArbiterKind::mailbox, seconds(10));
-  EXPECT_TRUE(listed());
-  config_.fencing.devices.front().options = {{"plug", "3"}};
-  EXPECT_FALSE(listed());
-  config_.fencing.devices.clear();
-  EXPECT_TRUE(listed());
+  EXPECT_EQ(of(returns_alone), automatic);
+  EXPECT_EQ(of(handover_lost), not_listed) << "the lease covers a pool from its start";
 }
 
 TEST_F(AForecast, under_pacemaker_leaves_everything_to_it) {

@@ -88,10 +88,8 @@ class EngineRemembers : public EngineObeys {
     engine_->set_wall_clock(now_, wall);
     if (const auto out = step(Started{kept, std::nullopt, boot_}); out.persist) step(Durable{out.persist->generation});
     probed(ActionOutcome::not_running);
-    if (state() != PoolState::elsewhere) {
-      verdict(Verdict::alive);
-      if (const auto out = partner_serves(3); out.persist) step(Durable{out.persist->generation});
-    }
+    verdict(Verdict::alive);
+    if (const auto out = partner_serves(3); out.persist) step(Durable{out.persist->generation});
     ASSERT_EQ(state(), PoolState::elsewhere);
   }
   const WallTime wall_ = std::chrono::hours(1000);

@@ -197,7 +197,7 @@ TEST_F(EngineContract, asks_for_no_wakeup_that_has_passed_where_it_may_not_act) 
 
 TEST_F(EngineContract, touches_nothing_with_a_record_that_cannot_be_read) {
   const EngineOutput started = step(Started{std::nullopt, "state: the checksum does not match", boot_});
-  EXPECT_TRUE(started.commands.empty());
+  EXPECT_EQ(count<SaveMemory>(started), std::ssize(started.commands)) << "only an earlier proof is dropped";
   EXPECT_FALSE(started.persist);
   EXPECT_EQ(engine_->node_state(), NodeState::offline);
   EXPECT_NE(engine_->node_reason().text().find("hapair reset-state"), std::string::npos);
@@ -261,45 +261,34 @@ class EngineSeesReboot : public EngineContract {
     verdict(Verdict::alive);
     const EngineOutput out = block(1, PoolOwner::publisher, PoolState::serving, PoolRequest::none);
     ASSERT_TRUE(out.persist);
-    EXPECT_EQ(out.persist->state.pools[0].partner_boot, life(1));
     step(Durable{out.persist->generation});
     ASSERT_EQ(state(), PoolState::elsewhere);
   }
-  // That it was seen is no answer: that is what was published last of it.
-  bool answered(std::uint8_t number) {
-    const ccm::AgentBlockLayout block = engine_->block();
-    return block.saw_partner_life == 10U + number && block.saw_partner_serial != 0;
-  }
 };
 
-TEST_F(EngineSeesReboot, takes_the_pool_only_on_a_page_read_after_the_claim_is_durable_and_fences_nobody) {
+TEST_F(EngineSeesReboot, TakesThePoolOnceTheClaimIsDurableAndFencesNobody) {
   settle_with_boot();
   seen(2, ccm::BootPhase::early);
   const EngineOutput claim = verdict(Verdict::rebooted);
   ASSERT_EQ(state(), PoolState::claiming);
   ASSERT_TRUE(claim.persist);
-  EXPECT_TRUE(engine_->wants_sighting());
   seen(2, ccm::BootPhase::early);
   EXPECT_EQ(state(), PoolState::claiming) << "the claim is not on disk yet";
-  now_ += milliseconds(1);
-  const EngineOutput durable = step(Durable{claim.persist->generation});
-  EXPECT_EQ(count<StartFence>(durable), 0);
-  EXPECT_EQ(state(), PoolState::claiming);
-  const EngineOutput taken = seen(2, ccm::BootPhase::early);
+  const EngineOutput taken = step(Durable{claim.persist->generation});
+  EXPECT_EQ(count<StartFence>(taken), 0);
   EXPECT_EQ(state(), PoolState::acquiring);
   ASSERT_TRUE(taken.persist);
   EXPECT_EQ(taken.persist->state.pools[0].owner, kSelf);
-  EXPECT_FALSE(taken.persist->state.pools[0].partner_boot.known());
 }
 
-TEST_F(EngineSeesReboot, asks_for_a_fence_after_all_where_the_partner_is_not_seen_again) {
+TEST_F(EngineSeesReboot, DoesNotFenceANewBootThatFallsSilent) {
   settle_with_boot();
   seen(2, ccm::BootPhase::early);
   const EngineOutput claim = verdict(Verdict::rebooted);
   step(Durable{claim.persist->generation});
   now_ += milliseconds(40);
-  EXPECT_EQ(count<StartFence>(verdict(Verdict::unreachable)), 1);
-  EXPECT_EQ(state(), PoolState::fencing);
+  EXPECT_EQ(count<StartFence>(verdict(Verdict::unreachable)), 0);
+  EXPECT_EQ(state(), PoolState::acquiring);
 }
 
 TEST_F(EngineSeesReboot, claims_nothing_for_a_new_incarnation_in_the_same_life) {
@@ -311,32 +300,16 @@ TEST_F(EngineSeesReboot, claims_nothing_for_a_new_incarnation_in_the_same_life) 
   }
 }
 
-TEST_F(EngineSeesReboot, answers_no_new_life_of_the_partner_before_its_record_names_it) {
+TEST_F(EngineSeesReboot, FencesANewBootThatItHasAnswered) {
   settle_with_boot();
   seen(2, ccm::BootPhase::root);
   verdict(Verdict::alive);
   const EngineOutput asked = block(2, PoolOwner::nobody, PoolState::asking, PoolRequest::answer);
-  EXPECT_FALSE(answered(2));
-  ASSERT_TRUE(asked.persist);
-  EXPECT_EQ(asked.persist->state.pools[0].partner_boot, life(2));
-  step(Durable{asked.persist->generation});
-  EXPECT_TRUE(answered(2));
-}
-
-TEST_F(EngineSeesReboot, answers_nothing_while_an_older_life_is_still_on_its_way_to_the_disk) {
-  step(Started{std::nullopt, std::nullopt, boot_});
-  probed(ActionOutcome::not_running);
-  verdict(Verdict::alive);
-  const EngineOutput first = block(1, PoolOwner::publisher, PoolState::serving, PoolRequest::none);
-  ASSERT_TRUE(first.persist);
-  seen(2, ccm::BootPhase::root);
-  block(2, PoolOwner::nobody, PoolState::asking, PoolRequest::answer);
-  EXPECT_FALSE(answered(2));
-  const EngineOutput second = step(Durable{first.persist->generation});
-  EXPECT_FALSE(answered(2));
-  ASSERT_TRUE(second.persist);
-  step(Durable{second.persist->generation});
-  EXPECT_TRUE(answered(2));
+  if (asked.persist) step(Durable{asked.persist->generation});
+  ASSERT_EQ(engine_->block().saw_partner_life, 12U);
+  const EngineOutput claim = verdict(Verdict::unreachable);
+  ASSERT_TRUE(claim.persist);
+  EXPECT_EQ(count<StartFence>(step(Durable{claim.persist->generation})), 1);
 }
 
 TEST_F(EngineSeesReboot, says_that_it_hears_nothing_also_when_it_remembers_nothing_of_the_partner) {

@@ -56,20 +56,20 @@ TEST(TheFenceCoordinator, BacksOffUpToAMinuteAndCountsAnOutageOnce) {
   EnginePolicy policy;
   policy.fence_attempts = 1;
   for (const int backoff_s : {5, 10, 20, 40, 60, 60}) {
-    EXPECT_EQ(fence.start(true), backoff_s == 5);
+    EXPECT_EQ(fence.start(kStart, true), backoff_s == 5);
     EXPECT_EQ(fence.on_result(kStart, FenceResult::unknown, policy), FenceCoordinator::Outcome::give_up);
     EXPECT_FALSE(fence.set_claims({.partner_down = true}).refund);
     EXPECT_FALSE(fence.tick(kStart + seconds(backoff_s - 1)));
     EXPECT_TRUE(fence.tick(kStart + seconds(backoff_s)));
   }
   fence.set_claims({});
-  EXPECT_TRUE(fence.start(true)) << "a new outage";
+  EXPECT_TRUE(fence.start(kStart, true)) << "a new outage";
 }
 
 TEST(TheFenceCoordinator, CancelsOnceAndRefundsOnlyIfNothingCanHaveBeenSwitched) {
   for (const FenceResult result : {FenceResult::failed, FenceResult::unknown}) {
     FenceCoordinator fence;
-    fence.start(true);
+    fence.start(kStart, true);
     EXPECT_FALSE(fence.set_claims({.any = true}).cancel.value().withdraw_poison);
     EXPECT_FALSE(fence.set_claims({.any = true}).cancel);
     EXPECT_TRUE(fence.set_claims({}).cancel.value().withdraw_poison);

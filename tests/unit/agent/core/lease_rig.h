@@ -58,7 +58,8 @@ class LeaseRig : public PartnerRig {
     if constexpr (kQuorum) {
       return {config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_};
     } else {
-      return {config_, out_, store_, partner_, pools_, basis_, partner_leases_, state_.copy_leases, witness_};
+      return {config_,  out_,      store_, partner_, pools_, basis_, partner_leases_, state_.copy_leases,
+              witness_, node_slot_};
     }
   }
 
@@ -70,7 +71,9 @@ class LeaseRig : public PartnerRig {
   Pools& pools_ = state_.pools;
   LeaseBasis basis_{config_, out_, store_, true};
   PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
-  WitnessBallots witness_{state_, basis_};
+  WitnessBallots witness_{state_, basis_, partner_leases_};
+  NodeLease node_lease_{state_, basis_, store_, partner_, publisher_};
+  NodeSlot node_slot_{state_, out_, basis_, node_lease_, partner_leases_};
   Source source_ = make_source();
   LeaseManager leases_{state_, out_, store_, basis_, partner_leases_, source_};
 };

@@ -22,8 +22,9 @@ class PartnerRig : public NodeRig {
   }
   // The partner publishes theirs_, having seen this node's publication `saw`.
   PartnerStatus::News publish(std::uint64_t saw = 0) {
-    return partner_.on_block({write_block(theirs_, ++serial_, 9, 0, saw, config_.run_id), boot(7)});
+    return partner_.on_block(now_, {write_block(theirs_, ++serial_, 9, 0, saw, config_.run_id), boot(7)});
   }
+  void prove(ProofSource source) { partner_.prove_down({source, ProofScope::node, now_}, now_); }
   void sight(std::uint8_t boot_number, ccm::BootPhase phase) {
     heartbeat::Sighting sighting;
     sighting.when = now_;

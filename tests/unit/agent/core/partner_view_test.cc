@@ -194,6 +194,30 @@ TEST(UsageDigests, FillTheLastEightNodeWords) {
   EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].unsynced, 5);
 }
 
+TEST(StatusExtension, HasFixedBytesAndIsAbsentFromAnOlderPartner) {
+  PublishedView view = sample();
+  view.lease = {.offered = true, .armed = true};
+  view.pools[1].full_digests = {0x1122334455667788, 0x99aabbccddeeff00};
+  view.pools[1].ballot_epoch = Epoch(9);
+  ccm::AgentExtensionLayout expected{};
+  expected.words[0] = 0x0005'0001;
+  expected.words[38] = 0x1122334455667788;
+  expected.words[39] = 0x99aabbccddeeff00;
+  expected.words[40] = 9;
+  EXPECT_EQ(write_extension(view), expected);
+  const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
+  EXPECT_FALSE(read_block(block, kPools).value().has_extension);
+
+  expected.words[0] += 1;  // a later version, with a field that is unknown here
+  expected.words[1] = 77;
+  const PartnerView read = read_block(block, {kPools[1]}, expected).value();
+  EXPECT_EQ(read.lease, view.lease);
+  EXPECT_EQ(read.pools[0].full_digests, view.pools[1].full_digests);
+  EXPECT_EQ(read.pools[0].ballot_epoch, Epoch(9));
+  expected.words[40] = UINT64_MAX;
+  EXPECT_FALSE(read_block(block, kPools, expected));
+}
+
 TEST(FenceTargets, ShareTwoNodeWordsWithTheStorageFlags) {
   PublishedView view;
   view.pools.emplace_back().name = kPools[0];

@@ -39,7 +39,7 @@ TakeoverPermit permit() {
   PoolDurable record;
   record.pool = *PoolName::parse("pool-a");
   record.claim = Epoch(1);
-  return *TakeoverPermit::from_fence(record, {FenceResult::confirmed, "ipmi", "", Duration{}});
+  return *TakeoverPermit::from_proof(record, {ProofSource::fence, ProofScope::node, Instant()}, Epoch(), Instant());
 }
 
 const ActionResult kOk{ActionOutcome::succeeded, 0, "", Duration{}};

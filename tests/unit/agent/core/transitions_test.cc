@@ -79,9 +79,9 @@ TEST(Transitions, lead_from_probing_to_every_state_and_from_every_state_back_to_
 // Design, section 5: nothing of a pool starts without a permit, and a fence is only confirmed, never assumed.
 TEST(Transitions,
      enter_acquiring_only_by_a_release_an_answer_a_confirmed_fence_a_reboot_the_end_of_a_lease_or_the_clusters_word) {
-  const std::set<PoolEvent> proofs = {PoolEvent::partner_released, PoolEvent::partner_answered,
-                                      PoolEvent::fence_confirmed,  PoolEvent::reboot_proved,
-                                      PoolEvent::lease_expired,    PoolEvent::cluster_vouches};
+  const std::set<PoolEvent> proofs = {
+      PoolEvent::partner_released, PoolEvent::partner_answered, PoolEvent::fence_confirmed, PoolEvent::reboot_proved,
+      PoolEvent::lease_expired,    PoolEvent::cluster_vouches,  PoolEvent::still_owned};
   for (const Transition& row : transitions()) {
     EXPECT_TRUE(row.to != PoolState::acquiring || proofs.contains(row.event)) << row.sentence;
     if (row.to != PoolState::starting) continue;

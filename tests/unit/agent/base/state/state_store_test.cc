@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <future>
 
+#include "agent/base/state/hold_cause.h"
 #include "ccm/base/crc32c.h"
 #include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
@@ -131,6 +132,48 @@ TEST_F(AState, WithUnsyncedSettingsOrResetsIsVersion7AndEndsWithThem) {
   EXPECT_EQ(text.substr(2 * good_bytes().size()),
             std::string(144, '0') + "040000000000000201013412" + std::string(168, '0'));
   EXPECT_EQ(decode_state(identity(), bytes), state);
+}
+
+TEST_F(AState, WithANodeLeaseIsVersion8AndEndsWithIt) {
+  DurableState state = some_state();
+  state.pair = {.same_rules = true, .obeyed_instance = 5};
+  state.pair.bound = {std::chrono::milliseconds(0x1122), 0x33};
+  state.pair.armed = {std::chrono::milliseconds(0x4455), 0x66};
+  state.pools[1].in_sync_at = Epoch(7);
+  const std::vector<std::byte> bytes = encode_state(identity(), state);
+  const std::string text = hex(as_text(bytes));
+  EXPECT_EQ(text.substr(16, 8), "08000000");
+  EXPECT_EQ(text.substr(2 * good_bytes().size()),
+            std::string(336, '0') + "0d000000020000002211000055440000" + "33000000000000006600000000000000" +
+                "05000000000000000000000000000000" + "07" + std::string(238, '0'));
+  EXPECT_EQ(decode_state(identity(), bytes), state);
+}
+
+TEST_F(AState, OfAPairWithoutLeasesStaysReadableForEarlierReleases) {
+  DurableState state = some_state();
+  state.pools.erase(state.pools.begin());
+  state.pair = {.same_rules = true, .signs_tested = true};
+  const std::vector<std::byte> bytes = encode_state(identity(), state);
+  EXPECT_EQ(hex(as_text(bytes)).substr(16, 8), "05000000");
+  EXPECT_EQ(decode_state(identity(), bytes), state);
+}
+
+TEST_F(AState, KeepsTheCauseOfAHoldWhateverItsReasonSays) {
+  for (const HoldCauseText& reason : kHoldCauses) {
+    for (const HoldCauseText& cause : kHoldCauses) {
+      DurableState state = some_state();
+      state.inhibitions.at(2).reason = reason.reason;
+      state.inhibitions.at(2).cause = cause.cause;
+      EXPECT_EQ(decode_state(identity(), encode_state(identity(), state)), state);
+    }
+  }
+}
+
+TEST(HoldCauses, AreTakenFromTheExactReasonOnlyForAnEarlierRelease) {
+  EXPECT_EQ(hold_cause("", "its configuration is outdated"), HoldCause::outdated_file);
+  EXPECT_EQ(hold_cause("", "its configuration is outdated, ticket 12"), HoldCause::operator_);
+  EXPECT_EQ(hold_cause("operator", "its configuration is outdated"), HoldCause::operator_);
+  EXPECT_EQ(hold_cause("pair-stop", "anything"), HoldCause::pair_stop);
 }
 
 TEST_F(AState, ThatIsMissingIsNoneYet) {
@@ -263,8 +306,8 @@ TEST_F(AState, OfAnotherNodeOrVersionIsRefusedWithItsName) {
   EXPECT_THAT(problem_with(as_text(encode_state(other, some_state()))),
               HasSubstr("it belongs to node beta of pair lab, but this is node alpha of pair lab"));
   std::string newer = good_bytes();
-  newer[8] = 8;
-  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 8; this hapaird reads versions 1 to 7"));
+  newer[8] = 9;
+  EXPECT_THAT(problem_with(newer), HasSubstr("it has version 9; this hapaird reads versions 1 to 8"));
   EXPECT_THAT(problem_with(std::string(200, 'x')), HasSubstr("it is not a hapair state file"));
 }
 

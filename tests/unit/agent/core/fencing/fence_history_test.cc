@@ -11,7 +11,7 @@ class FenceBooks : public PartnerRig {
   std::vector<std::string> returns_as(std::uint8_t boot_number) {
     sight(7, ccm::BootPhase::storage_active);
     history_.record(now_, {FenceResult::confirmed, "bmc", ""});
-    partner_.prove_down();
+    prove(ProofSource::fence);
     advance(seconds(1));
     sight(boot_number, ccm::BootPhase::storage_active);
     heartbeat::Assessment alive;
@@ -23,7 +23,7 @@ class FenceBooks : public PartnerRig {
 
   InhibitionSet inhibitions_{config_, out_, lifecycle_, store_};
   FenceLimit limit_{config_, lifecycle_, store_};
-  FenceHistory history_{config_, out_, inhibitions_, partner_};
+  FenceHistory history_{config_, out_, inhibitions_, partner_, state_.pools};
 };
 
 TEST_F(FenceBooks, TheLimitLiftsWhenTheOldestFenceLeavesTheWindow) {

@@ -30,8 +30,7 @@ class MailboxLeases : public LeaseRig<MailboxSource> {
 
 TEST_F(MailboxLeases, TheWatchdogIsLimitedToTheLeaseAndItsStop) {
   get_lease();
-  leases_.poll_node(now_);
-  EXPECT_EQ(sent<FeedUntil>().value().until, now_ + seconds(14));
+  EXPECT_EQ(leases_.poll_node(now_), now_ + seconds(14));
 }
 
 TEST_F(MailboxLeases, ThePoolStopsAtTheEndUnlessThePartnerCancelsTheLease) {

@@ -17,12 +17,12 @@ TEST_F(Comparing, WithEqualEpochsTheHomeNodeWins) {
   EXPECT_FALSE(ownership_.partner_runs_above(0));
 }
 
-TEST_F(Comparing, ARebootCountsOnlyAgainstARecordOnDisk) {
-  ownership_.follow(0, PoolState::elsewhere);
-  sight(8, ccm::BootPhase::early);
-  EXPECT_FALSE(ownership_.partner_rebooted(0));
-  write();
-  EXPECT_TRUE(ownership_.partner_rebooted(0));
+TEST_F(Comparing, PossessionOutlastsAStopButNotARelease) {
+  store_.acquire(0, Epoch(5));
+  store_.keep(0);
+  EXPECT_EQ(ownership_.kept_permit(0).value().epoch(), Epoch(5));
+  store_.release(0);
+  EXPECT_FALSE(ownership_.kept_permit(0));
 }
 
 TEST_F(Comparing, AClaimIsAboveEverythingKnownAndHasThisNodesParity) {

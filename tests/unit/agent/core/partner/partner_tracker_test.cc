@@ -15,7 +15,7 @@ TEST_F(Tracking, IgnoresAStatusThatArrivesLate) {
 
 TEST_F(Tracking, AFenceSetsTheStatusAsideUntilThePartnerAnswers) {
   publish();
-  partner_.prove_down();
+  prove(ProofSource::fence);
   EXPECT_EQ(publish(), News::ignored);
   verdict(Verdict::hung);
   EXPECT_TRUE(partner_.proven_down());
@@ -35,13 +35,40 @@ TEST_F(Tracking, OnlySomeVerdictsEverAllowATakeover) {
   }
 }
 
-TEST_F(Tracking, AnOperatorsConfirmationEndsWithTheVerdict) {
-  verdict(Verdict::unreachable);
-  partner_.confirm_down("root");
-  EXPECT_TRUE(partner_.confirmed_down());
-  verdict(Verdict::hung);
-  verdict(Verdict::unreachable);
-  EXPECT_FALSE(partner_.confirmed_down());
+TEST_F(Tracking, AProofLastsThroughABootAndEndsWithASignOfLife) {
+  for (const Verdict life : {Verdict::alive, Verdict::agent_hung, Verdict::interconnect_lost, Verdict::leaving}) {
+    verdict(Verdict::unreachable);
+    prove(ProofSource::operator_);
+    for (const Verdict each : {Verdict::unknown, Verdict::rebooted, Verdict::unreachable}) verdict(each);
+    EXPECT_TRUE(partner_.proven_down());
+    verdict(life);
+    EXPECT_FALSE(partner_.proven_down());
+  }
+}
+
+TEST_F(Tracking, EvidenceFromBeforeThePartnersReturnIsNoProof) {
+  const Instant began = now_;
+  advance(seconds(1));
+  partner_.proof().on_return(now_);
+  partner_.prove_down({ProofSource::fence, ProofScope::node, now_}, began);
+  EXPECT_FALSE(partner_.proven_down());
+}
+
+TEST_F(Tracking, ANewBootIsAProofOnlyBeforeItsStorageStarts) {
+  using ccm::BootPhase;
+  publish();
+  verdict(Verdict::rebooted);
+  sight(7, BootPhase::early);
+  partner_.update(now_);
+  EXPECT_FALSE(partner_.proven_down());
+  for (std::size_t i = 0; i < ccm::kBootPhases; ++i) {
+    const auto phase = static_cast<BootPhase>(i);
+    partner_.proof().drop();
+    sight(8, phase);
+    partner_.update(now_);
+    EXPECT_EQ(partner_.proven_down(), phase == BootPhase::early || phase == BootPhase::root ||
+                                          phase == BootPhase::awaiting_giveback || phase == BootPhase::panicked);
+  }
 }
 
 TEST_F(Tracking, SilenceAfterTheLocalCcmdWasGoneCountsOnlyLater) {

@@ -31,18 +31,5 @@ TEST_F(Publishing, AcknowledgesAStatusOnlyOnRequest) {
   EXPECT_EQ(update(), serial_);
 }
 
-TEST_F(Publishing, DoesNotAnswerABootThatTheRecordDoesNotName) {
-  store_.edit(0).owner = config_.partner;
-  store_.edit(0).partner_boot = boot(6);
-  write();
-  theirs_.pools[0].request = PoolRequest::answer;
-  publish();
-  EXPECT_EQ(update(), 0U);
-  store_.edit(0).partner_boot = boot(7);
-  EXPECT_FALSE(update());
-  write();
-  EXPECT_EQ(update(), serial_);
-}
-
 }  // namespace
 }  // namespace hapair::agent

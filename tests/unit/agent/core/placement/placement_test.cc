@@ -9,10 +9,10 @@ class Placing : public LeaseRig<MailboxSource> {
  protected:
   heartbeat::Strain strain_;
   PowerPoll power_;
-  PairPlacement pair_{config_, inhibitions_, partner_, ownership_, pools_, state_.copies, source_};
+  PairPlacement pair_{config_, inhibitions_, partner_, pools_, state_.copies, source_};
   PacemakerPlacement cluster_{
       out_,     lifecycle_, store_, poison_,
-      partner_, ownership_, pools_, {config_, out_, lifecycle_, strain_, store_, partner_, ownership_, power_}};
+      partner_, ownership_, pools_, {config_, out_, lifecycle_, strain_, store_, partner_, power_}};
 };
 
 TEST_F(Placing, OnlyAForcedClaimHoldsAgainstAPartnerThatIsBack) {

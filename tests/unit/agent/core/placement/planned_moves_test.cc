@@ -20,7 +20,7 @@ TEST_F(Moving, AutomaticGivebacksStopAtTheLimit) {
 }
 
 TEST_F(Moving, NothingMovesWhileAPowerOffIsInFlight) {
-  fence_.start(true);
+  fence_.start(now_, true);
   EXPECT_FALSE(moves_.giveback_at(0));
   EXPECT_FALSE(moves_.grant_request(0, true, 1));
   EXPECT_TRUE(moves_.giveback_refusal(0, false));

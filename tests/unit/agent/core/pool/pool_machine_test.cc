@@ -27,7 +27,7 @@ class Machine : public NodeRig {
     out_.take();
   }
   std::optional<TakeoverPermit> fenced() {
-    return TakeoverPermit::from_fence(store_.durable(0), {FenceResult::confirmed, "bmc", ""});
+    return TakeoverPermit::from_proof(store_.durable(0), {ProofSource::fence, ProofScope::node, now_}, Epoch(), now_);
   }
 
   PoolFacts facts_{.epoch_to_claim = Epoch(5)};
@@ -39,7 +39,8 @@ TEST_F(Machine, StartsOnlyWithAPermitAndAfterTheEpochIsOnDisk) {
   EXPECT_FALSE(fire(PoolEvent::fence_confirmed));
   EXPECT_TRUE(fire(PoolEvent::fence_confirmed, fenced()));
   EXPECT_FALSE(sent<RunResource>());
-  fire(pool_.on_written(now_, write()).value());
+  pool_.on_written(now_, write());
+  fire(PoolEvent::durable);
   EXPECT_EQ(sent<RunResource>().value().action, ResourceAction::start);
   EXPECT_EQ(store_.durable(0).epoch, Epoch(5));
 }
@@ -47,7 +48,8 @@ TEST_F(Machine, StartsOnlyWithAPermitAndAfterTheEpochIsOnDisk) {
 TEST_F(Machine, AnEarlierPermitDoesNotStandInForAFailedProof) {
   claim();
   fire(PoolEvent::fence_confirmed, fenced());
-  fire(pool_.on_written(now_, write()).value());
+  pool_.on_written(now_, write());
+  fire(PoolEvent::durable);
   finish(ResourceAction::start, ActionOutcome::succeeded);
   fire(PoolEvent::operator_giveback);
   finish(ResourceAction::stop, ActionOutcome::failed);

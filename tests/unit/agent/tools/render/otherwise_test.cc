@@ -43,7 +43,7 @@ TEST_F(OfADecision, ThatTurnedBackFromAFenceNamesEveryProof) {
             "pool-b was in state fencing. Serving it here needed one of these events:\n"
             "  - the partner obeyed the poison order and gave the pool up\n"
             "  - the partner is confirmed down\n"
-            "  - the partner reported a new boot ID after the claim was written; no fencing needed\n");
+            "  - the partner has reported a new boot ID; no fencing needed\n");
   EXPECT_THAT(text("mailbox"), HasSubstr("lease has expired"));
   EXPECT_THAT(text("pacemaker"), HasSubstr("  - the cluster"));
   EXPECT_EQ(preconditions_json(otherwise(records_, "none"))[0]["ways"][1]["event"], "fence-confirmed");

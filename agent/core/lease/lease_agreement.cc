@@ -1,0 +1,132 @@
+#include "agent/core/lease/lease_agreement.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/core/arbiter/lease.h"
+
+namespace hapair::agent {
+
+using msg::LeaseCause;
+
+void LeaseAgreement::update(Instant now) {
+  follow_offer();
+  if (lease_.bound()) return review_promise(now);
+  // An earlier write that is still under way could undo the promise on disk.
+  if (may_offer(now) && store_.flushed() && (!lease_.covers_any() || (basis_.deadline() && basis_.guarded_since())))
+    store_.edit_pair().bound = {basis_.lease_over(), basis_.digest()};
+}
+
+void LeaseAgreement::follow_offer() {
+  const std::optional<PartnerView>& theirs = view_.partner.view();
+  const std::optional<LeaseTerms>& armed = store_.wanted().pair.armed;
+  if (!theirs) return;
+  if (!theirs->lease.offered) {
+    // A committed claim cannot be withdrawn, so its wait may as well end.
+    bool waits = false;
+    for (PoolIndex i = 0; i < view_.pools.size(); ++i) waits |= source_.claim_committed(i) && theirs->lease.bound;
+    if (armed && !waits) store_.edit_pair().armed.reset();
+    return;
+  }
+  const LeaseTerms terms{theirs->lease_over, basis_.digest()};
+  const bool confirmed =
+      view_.config.has_witness() ? lease_.fresh(view_.lifecycle.last_step()) : source_.partner_is_member();
+  if (armed == terms || terms.over.count() == 0) return;
+  if (theirs_.can_agree() && confirmed) {
+    store_.edit_pair().armed = terms;
+  } else if (armed && (terms.over > armed->over || other_mailbox(armed->arbiter, theirs->mailbox))) {
+    store_.edit_pair().armed.reset();
+  }
+}
+
+void LeaseAgreement::review_promise(Instant now) {
+  // A third mailbox disk may be read only later.
+  const std::uint64_t arbiter = store_.wanted().pair.bound->arbiter;
+  if (same_mailbox(arbiter, basis_.digest()) && (arbiter | basis_.digest()) != arbiter)
+    store_.edit_pair().bound->arbiter |= basis_.digest();
+  if (!std::exchange(withdrawn_, obstacle(now)) && withdrawn_) {
+    withdrawn_serial_ = publisher_.next_serial();
+    publisher_.republish();
+  }
+  if (!withdrawn_ || !partner_has_cancelled()) return;
+  store_.edit_pair().bound.reset();
+  if (std::exchange(withdrawn_, std::nullopt) != LeaseCause::not_renewed) return;
+  // An intermittent arbiter would soon cost the new lease too.
+  const bool again = failed_at_ && now < *failed_at_ + kSteadyTime;
+  offer_from_ = now + (again ? kSteadyTime : 2 * basis_.duration());
+  failed_at_ = now;
+}
+
+std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
+  const std::optional<PartnerView>& theirs = view_.partner.view();
+  const std::optional<LeaseTerms>& terms = store_.wanted().pair.bound;
+  if (!lease_.in_use()) return LeaseCause::terms_changed;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (left_running(i)) return LeaseCause::hapaird_stopping;
+  }
+  // A partner that shuts down takes nothing over, so a lease would only put this node's pools at risk.
+  if (theirs && theirs->leaving && !view_.lifecycle.shutting_down() &&
+      any_in(view_.pools, PoolState::acquiring, PoolState::starting, PoolState::serving))
+    return LeaseCause::partner_leaving;
+  if (theirs && other_mailbox(basis_.digest(), theirs->mailbox)) return LeaseCause::arbiter_changed;
+  if (terms &&
+      (other_mailbox(terms->arbiter, basis_.digest()) || (basis_.has_watchdog() && terms->over != basis_.lease_over())))
+    return LeaseCause::terms_changed;
+  if (!lease_.revoked() && now >= lease_.overdue_at()) return LeaseCause::not_renewed;
+  return std::nullopt;
+}
+
+bool LeaseAgreement::left_running(PoolIndex pool) const {
+  const PoolMachine& machine = view_.pools[pool];
+  return view_.lifecycle.shutting_down() && lease_.covered(pool) &&
+         (!view_.inhibitions.hands_over(pool) || machine.in(PoolState::failed) || machine.used_by_others());
+}
+
+bool LeaseAgreement::may_offer(Instant now) const {
+  return lease_.fresh(now) && !lease_.revoked() && basis_.has_watchdog() && theirs_.can_agree() && now >= offer_from_ &&
+         !view_.partner.view()->leaving && !view_.lifecycle.shutting_down() && !obstacle(now);
+}
+
+// Before it disarmed, the partner may have taken a pool that this node still counts as its own.
+bool LeaseAgreement::partner_has_cancelled() const {
+  const std::optional<PartnerView>& theirs = view_.partner.view();
+  if (!theirs || theirs->lease.armed || lease_.revoked()) return false;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    const bool contested = theirs->pools[i].claim != Epoch() || view_.ownership.partner_took(i);
+    if (contested && lease_.binds(i) && (view_.pools[i].held_here() || store_.kept(i))) return false;
+  }
+  return view_.partner.has_seen(theirs->has_extension ? withdrawn_serial_ : 0);
+}
+
+PublishedLease LeaseAgreement::published() const {
+  const bool bound = lease_.bound();
+  const bool unseen = withdrawn_ && !view_.partner.has_seen(withdrawn_serial_);
+  return {.offered = bound && !withdrawn_ && store_.durable().pair.bound,
+          .bound = bound,
+          .armed = store_.may_be_armed(),
+          .wants_acknowledgment = unseen || lease_.awaits_acknowledgment()};
+}
+
+// A node that has lost its record does not know what it has promised, so it waits until the partner disarms.
+bool LeaseAgreement::accepts_partners_word(Instant now, PoolIndex pool) const {
+  if (!lease_.bound()) return !view_.partner.view()->lease.armed;
+  return lease_.allows_permit(now, pool) && !lease_.awaits_acknowledgment();
+}
+
+bool LeaseAgreement::delays_exit(Instant now) const {
+  const std::optional<PartnerView>& theirs = view_.partner.view();
+  if (!view_.lifecycle.shutting_down() || now >= view_.lifecycle.shutdown_at() + kCancelTimeout ||
+      !view_.partner.responds() || !theirs)
+    return false;
+  const bool partner_serves = !theirs->leaving && std::ranges::any_of(theirs->pools, [](const PartnerPool& pool) {
+    return pool.state == PoolState::acquiring || pool.state == PoolState::starting || pool.state == PoolState::serving;
+  });
+  return withdrawn_ == LeaseCause::hapaird_stopping || (theirs->lease.bound && partner_serves);
+}
+
+void LeaseAgreement::add_wakeups(Wakeup& wakeup) const {
+  if (!lease_.bound()) wakeup.if_ahead(offer_from_);
+  if (delays_exit(view_.lifecycle.last_step())) wakeup.at(view_.lifecycle.shutdown_at() + kCancelTimeout);
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,160 @@
+#include "agent/core/lease/node_lease.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/core/arbiter/lease.h"
+
+namespace hapair::agent {
+
+bool NodeLease::binds(PoolIndex pool) const {
+  return bound() && !waived() && view_.copies.own(pool).state != CopyState::sole;
+}
+
+// A restarted hapaird inherits the lease that the watchdog's deadline stands for.
+Instant NodeLease::until() const {
+  const std::optional<Instant> inherited = basis_.inherited_deadline();
+  return until_ ? *until_ : inherited ? *inherited - view_.config.policy.lease_stop : Instant();
+}
+
+void NodeLease::on_check(Instant now, Instant began) {
+  const bool lapsed = now >= until();
+  if ((bound() && !same_mailbox(store_.wanted().pair.bound->arbiter, basis_.digest())) || !renew(now, began)) return;
+  // Without a stored claim, nothing shows whether the partner has taken a pool during the lapse.
+  if (lapsed && !stores_claims() && bound() && !waived()) partner_.proof().on_return(now);
+  if (!fresh(now)) steady_since_ = now;
+  checked_at_ = std::max(checked_at_, std::optional(began));
+  partner_.proof().end_waiver();
+  was_waived_ = false;
+}
+
+bool NodeLease::renew(Instant now, Instant began) {
+  const bool keeps_time =
+      !bound() || (basis_.has_watchdog() && basis_.lease_over() <= store_.wanted().pair.bound->over);
+  if (revoked() || !keeps_time) return false;
+  if (!stores_claims() && bound() && !waived() && now >= until()) {
+    if (!has_given_up_all()) return false;
+    begin_again(now);
+  }
+  until_ = std::max(until_, std::optional(began + basis_.duration()));
+  return true;
+}
+
+void NodeLease::begin_again(Instant now) {
+  began_at_ = now;
+  began_serial_ = publisher_.next_serial();
+  publisher_.republish();
+}
+
+void NodeLease::on_partners_claim(Instant now, std::uint64_t instance) {
+  if (instance == store_.wanted().pair.obeyed_instance || std::exchange(revoked_by_, instance) || !bound()) return;
+  partner_.on_overruled(now);
+  // A frozen pool may be unable to stop, so the watchdog guards it again.
+  if (!covers_any()) until_ = now;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) entries_[i].covered |= binds(i) && view_.pools[i].held_here();
+}
+
+void NodeLease::follow_revocation(Instant now) {
+  // The partner has returned, and needs a moment to cancel the lease.
+  if (std::exchange(was_waived_, waived()) && !waived()) until_ = now + basis_.duration();
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (!lost(now, i) || !possesses(i)) continue;
+    partner_.on_overruled(now);
+    if (!view_.pools[i].held_here()) store_.give_up(i);
+  }
+  if (!revoked() || !has_given_up_all()) return;
+  store_.edit_pair().obeyed_instance = *std::exchange(revoked_by_, std::nullopt);
+  if (!bound()) return;
+  partner_.on_overruled(now);
+  until_ = Instant();
+  checked_at_.reset();
+  begin_again(now);
+}
+
+bool NodeLease::possesses(PoolIndex pool) const { return view_.pools[pool].held_here() || store_.kept(pool); }
+
+bool NodeLease::has_given_up_all() const {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (binds(i) && (possesses(i) || (covered(i) && watchdog_deadline()))) return false;
+  }
+  return true;
+}
+
+Instant NodeLease::overdue_at() const {
+  const Instant since = std::max({checked_at_.value_or(Instant()), began_at_, view_.lifecycle.started_at()});
+  return std::max(since + basis_.duration() / 2, partner_.silence().caught_up_at());
+}
+
+Instant NodeLease::end_of(PoolIndex pool) const {
+  if (!until_) return std::max(until(), view_.lifecycle.started_at() + kFirstRenewal);
+  // A power reading does not show whether the partner has written to its copy alone.
+  const bool by_witness = view_.copy_leases.applies(pool) && checked_at_ && view_.copies.held(pool);
+  const Instant end = by_witness ? *checked_at_ + basis_.duration() : *until_;
+  // The disks would show a claim, so after its own stall hapaird tries a renewal before it stops the pool.
+  if (!stores_claims()) return end;
+  return std::clamp(partner_.silence().recovered_at(), end, end + view_.config.policy.lease_stop);
+}
+
+bool NodeLease::valid(Instant now, PoolIndex pool) const {
+  return until_ && now < *until_ && now < end_of(pool) && !revoked();
+}
+
+bool NodeLease::lost(Instant now, PoolIndex pool) const {
+  return binds(pool) &&
+         (revoked() || (now >= end_of(pool) && (!stores_claims() || view_.ownership.partner_took(pool))));
+}
+
+// With a link, the partner cannot start the pool until it has stopped here. DRBD may not have noticed the cut yet, and
+// the link may return just before the witness does, so that stop waits for another lease time.
+bool NodeLease::freezes(Instant now, PoolIndex pool) const {
+  const PoolMachine& machine = view_.pools[pool];
+  if (!binds(pool) || !view_.copy_leases.applies(pool) || now < end_of(pool) || lost(now, pool)) return false;
+  const std::optional<Instant>& linked_since = entries_[pool].linked_since;
+  if (linked_since && now >= std::max(*linked_since, end_of(pool)) + basis_.duration()) return false;
+  return machine.in(PoolState::serving) ||
+         (machine.in(PoolState::probing) && (!machine.start_postponed() || machine.sequence().addresses_down()));
+}
+
+bool NodeLease::allows_permit(Instant now, PoolIndex pool) const { return !binds(pool) || valid(now, pool); }
+
+bool NodeLease::allows_start(Instant now, PoolIndex pool) const {
+  return !binds(pool) || (valid(now, pool) && basis_.deadline() && basis_.guarded_since());
+}
+
+bool NodeLease::needs_cover(Instant now, PoolIndex pool) const {
+  const PoolMachine& machine = view_.pools[pool];
+  if (waived() || view_.copies.own(pool).state == CopyState::sole) return false;
+  if (!machine.may_run()) return machine.in(PoolState::acquiring) || machine.used_by_others();
+  if (machine.start_postponed() && !machine.anything_runs())
+    return valid(now, pool) && !view_.lifecycle.shutting_down();
+  if (freezes(now, pool) && machine.sequence().addresses_down()) return false;
+  return machine.held_here() || !machine.in(PoolState::probing) || covered(pool);
+}
+
+// What begins after the lease has ended is not covered, or the watchdog would reset the node at once.
+void NodeLease::update_cover(Instant now) {
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    Entry& entry = entries_[i];
+    entry.linked_since = view_.copies.own(i).linked ? std::optional(entry.linked_since.value_or(now)) : std::nullopt;
+    entry.covered = needs_cover(now, i) && (entry.covered || valid(now, i));
+  }
+}
+
+bool NodeLease::covers_any() const { return std::ranges::any_of(entries_, &Entry::covered); }
+
+std::optional<Instant> NodeLease::watchdog_deadline() const {
+  if (!covers_any()) return std::nullopt;
+  return until_ ? std::optional(*until_ + view_.config.policy.lease_stop) : basis_.inherited_deadline();
+}
+
+void NodeLease::add_wakeups(Wakeup& wakeup) const {
+  if (!in_use() && !bound()) return;
+  wakeup.if_ahead(overdue_at());
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (!binds(i) || !possesses(i)) continue;
+    wakeup.if_ahead(end_of(i));
+    if (const auto& since = entries_[i].linked_since) wakeup.if_ahead(std::max(*since, end_of(i)) + basis_.duration());
+  }
+}
+
+}  // namespace hapair::agent

@@ -1,0 +1,119 @@
+// This node's lease, which covers all of its pools. Nodes of 0.5.0 and later use it. The leases of single ownerships
+// (lease_manager.h) remain for older partners. tests/model/node_lease.pml checks the argument.
+//
+// Terms
+//   bound    This node has promised to run pools only under its lease. The partner is then *armed*
+//            (lease_agreement.h). Both last across boots.
+//   covered  A pool that may be in use here. The watchdog is fed only up to `lease_stop` after the lease's end.
+//   revoked  The partner has committed a claim on the node slot of the mailbox disks (node_slot.h). With Corosync,
+//            which stores no claim, every lapse counts as a revocation.
+//
+// Invariant: once the partner has waited for `lease_over` after a revocation, this node runs no pool until it has got a
+// new permit.
+//
+// Rules
+//   L1. A check of the arbiter that shows no revocation renews the lease for `lease` from the start of the check.
+//   L2. A bound node starts a pool only under a valid lease, and after the watchdog has a deadline.
+//   L3. When the lease ends, it stops its pools, or the watchdog resets it.
+//   L4. After a revocation it gives up every pool and its stored proof. Only then does it renew the lease.
+//   L5. A release or a consent then counts only if the partner has seen this node's status since. The partner has
+//       dropped its own proof by then.
+//
+// Exceptions
+//   - A trusted reading that the partner's power is off also renews the lease. The partner's claims have ended with its
+//     boot, and a new one would be committed later.
+//   - An operator's confirmation during an outage of the arbiter waives the lease.
+//   - A pool with the only current copy needs no lease, because the partner cannot serve it.
+//   - With a witness, a replicated pool without a link cannot write (witness_ballots.h). At a lapse it only takes its
+//     addresses down, because a stop would block.
+//
+// Not covered: the cases in agent/core/arbiter/lease.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "agent/core/lease/lease_basis.h"
+#include "agent/core/model/wakeup.h"
+#include "agent/core/pair/pair_state.h"
+
+namespace hapair::agent {
+
+class NodeLease {
+ public:
+  NodeLease(const PairState& view, const LeaseBasis& basis, OwnershipStore& store, PartnerTracker& partner,
+            Publisher& publisher)
+      : view_(view), basis_(basis), store_(store), partner_(partner), publisher_(publisher) {}
+
+  // A check of the arbiter that began at `began` has found nothing against this node.
+  void on_check(Instant now, Instant began);
+  void on_power_off(Instant now, Instant began) { renew(now, began); }
+  // The newest decision on the node slot is the partner's.
+  void on_partners_claim(Instant now, std::uint64_t instance);
+  // Called before the pools are reconciled. Carries out L4.
+  void follow_revocation(Instant now);
+  // Called after the pools are reconciled.
+  void update_cover(Instant now);
+  void add_wakeups(Wakeup& wakeup) const;
+
+  // Both nodes use node leases.
+  [[nodiscard]] bool in_use() const { return basis_.enabled() && store_.wanted().pair.same_rules; }
+  [[nodiscard]] bool bound() const { return store_.wanted().pair.bound.has_value(); }
+  [[nodiscard]] bool waived() const { return partner_.proof().get() && partner_.proof().get()->waives_lease; }
+  [[nodiscard]] bool binds(PoolIndex pool) const;
+  [[nodiscard]] bool revoked() const { return revoked_by_.has_value(); }
+  // The arbiter has renewed the lease in this run, and at least half of it is left.
+  [[nodiscard]] bool fresh(Instant now) const { return checked_at_ && now < *checked_at_ + basis_.duration() / 2; }
+  // When the checks count as failed. A start or a revocation gives them a new chance.
+  [[nodiscard]] Instant overdue_at() const;
+  // Since when the checks have worked without a gap.
+  [[nodiscard]] Instant steady_since() const { return steady_since_; }
+  [[nodiscard]] bool needs_power_readings(Instant now) const { return bound() && !waived() && now >= overdue_at(); }
+
+  // When the pool must stop unless the lease is renewed.
+  [[nodiscard]] Instant end_of(PoolIndex pool) const;
+  // The partner may have taken the pool, so this node's possession has ended.
+  [[nodiscard]] bool lost(Instant now, PoolIndex pool) const;
+  // The pool goes on without its addresses.
+  [[nodiscard]] bool freezes(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool allows_permit(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool allows_start(Instant now, PoolIndex pool) const;
+  // L5.
+  [[nodiscard]] bool awaits_acknowledgment() const { return bound() && !partner_.has_seen(began_serial_); }
+  [[nodiscard]] bool covered(PoolIndex pool) const { return entries_[pool].covered; }
+  [[nodiscard]] bool covers_any() const;
+  // Empty if no pool is covered.
+  [[nodiscard]] std::optional<Instant> watchdog_deadline() const;
+
+ private:
+  struct Entry {
+    bool covered = true;  // until its probe has shown otherwise
+    std::optional<Instant> linked_since;
+  };
+
+  bool renew(Instant now, Instant began);
+  void begin_again(Instant now);
+  [[nodiscard]] bool stores_claims() const { return view_.config.policy.lease_arbiter != LeaseArbiter::quorum; }
+  [[nodiscard]] Instant until() const;
+  [[nodiscard]] bool valid(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool possesses(PoolIndex pool) const;
+  [[nodiscard]] bool has_given_up_all() const;
+  [[nodiscard]] bool needs_cover(Instant now, PoolIndex pool) const;
+
+  const PairState& view_;
+  const LeaseBasis& basis_;
+  OwnershipStore& store_;
+  PartnerTracker& partner_;
+  Publisher& publisher_;
+  std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
+  std::optional<Instant> until_;       // empty until this hapaird has renewed the lease
+  std::optional<Instant> checked_at_;  // the start of the arbiter's newest renewal
+  std::optional<std::uint64_t> revoked_by_;
+  Instant steady_since_;
+  Instant began_at_;
+  std::uint64_t began_serial_ = 1;
+  bool was_waived_ = false;
+};
+
+}  // namespace hapair::agent

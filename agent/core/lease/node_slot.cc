@@ -1,0 +1,123 @@
+#include "agent/core/lease/node_slot.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/core/arbiter/lease.h"
+#include "agent/core/messages/lease_messages.h"
+#include "agent/core/messages/proof_text.h"
+
+namespace hapair::agent {
+
+void NodeSlot::on_ballot_done(Instant now, const BallotOutcome& outcome) {
+  using Kind = BallotOutcome::Kind;
+  const Ballot purpose = std::exchange(running_, Ballot::none);
+  if (outcome.kind == Kind::lost) due_ = now + outcome.wait;
+  if (outcome.kind == Kind::lost || outcome.kind == Kind::no_majority || outcome.kind == Kind::unfounded) {
+    newest_.reset();
+    if (outcome.kind != Kind::lost && now >= lease_.overdue_at()) log_outage(now, outcome.kind);
+    return;
+  }
+  newest_ = outcome;
+  if (outcome.decided.value.owner == ccm::other(view_.config.own_side())) {
+    committed_.reset();
+    lease_.on_partners_claim(now, outcome.decided.instance);
+  } else if (purpose == Ballot::claim && outcome.kind == Kind::decided) {
+    take_claim(now);
+  }
+  // The outcome of a proposal may rest on an earlier read.
+  if (purpose != Ballot::read) {
+    newest_.reset();
+    due_ = now;
+  } else if (!partner_has_voted()) {
+    lease_.on_check(now, began_at_);
+  }
+  if (lease_.fresh(now) && std::exchange(outage_logged_, false)) out_.log(now, 0, msg::MailboxBack{});
+}
+
+void NodeSlot::take_claim(Instant now) {
+  committed_ = {.began = began_at_, .at = now};
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if (const auto at = expiry_at(i))
+      out_.log(now, i, view_.pools[i].decision(), msg::ClaimCommitted{view_.store.durable(i).claim, *at - now});
+  }
+}
+
+void NodeSlot::log_outage(Instant now, std::optional<BallotOutcome::Kind> kind) {
+  if (std::exchange(outage_logged_, true)) return;
+  out_.log(now, claims_ == 0 ? 0 : view_.partner.decision(), msg::MailboxLost{kind, claims_ != 0});
+}
+
+// A committed claim stops even an owner that was only briefly silent. So it waits for the silence timeout, also after
+// an outage that may have hidden both the disks and the partner.
+std::optional<Instant> NodeSlot::claim_at() const {
+  const bool obeyed = view_.store.durable().pair.obeyed_instance == view_.store.wanted().pair.obeyed_instance;
+  if (committed_ || !theirs_.node_armed() || lease_.revoked() || !obeyed) return std::nullopt;
+  const PartnerTracker& partner = view_.partner;
+  std::optional<Instant> earliest;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    if ((claims_ >> i & 1U) == 0) continue;
+    const Claim& claim = view_.pools[i].claim();
+    Instant at = claim.written_at + kClaimRests;
+    if (claim.cause != ClaimCause::force)
+      at = std::max({at, partner.silence_over_at(), lease_.steady_since() + partner.silence_timeout()});
+    if (claim.automatic() && partner.contact().alone()) {
+      if (!view_.config.policy.has_mailbox) continue;  // without heartbeats there, a healthy partner would be silent
+      at = std::max(at, partner.contact().wait_ends());
+    }
+    earliest = std::min(earliest.value_or(at), at);
+  }
+  return earliest;
+}
+
+void NodeSlot::poll(Instant now) {
+  bool awaited = false;
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) awaited |= expiry_at(i).has_value();
+  if (!awaited) committed_.reset();
+  if (!active()) return;
+  if (running_ != Ballot::none) {
+    if (now >= lease_.overdue_at()) log_outage(now, std::nullopt);
+    return;
+  }
+  RunBallot run{.pool = view_.config.node_slot()};
+  const ccm::PairSide own = view_.config.own_side();
+  if (newest_ && partner_has_voted() && (!lease_.bound() || now >= lease_.overdue_at() + basis_.duration() / 2)) {
+    // The vote may have been decided. Until it is, the lease cannot be renewed.
+    running_ = Ballot::completion;
+    run.proposal = {.epoch = newest_->vote->epoch, .owner = ccm::other(own), .rests_on = newest_->decided.instance};
+  } else if (const auto at = claim_at(); at && now >= *at && newest_ && !partner_has_voted() && lease_.fresh(now)) {
+    running_ = Ballot::claim;
+    const Epoch known = std::max(newest_->decided.value.epoch, newest_->vote ? newest_->vote->epoch : Epoch());
+    run.proposal = {.epoch = known.next(), .owner = own, .rests_on = newest_->decided.instance};
+  } else if (now >= due_) {
+    running_ = Ballot::read;
+  } else {
+    return;
+  }
+  began_at_ = now;
+  due_ = now + renewal_interval(basis_.duration());
+  out_.send(run);
+}
+
+// A partner that is heard may get this node's consent for a pool that is not claimed yet.
+std::optional<Instant> NodeSlot::expiry_at(PoolIndex pool) const {
+  const PoolMachine& machine = view_.pools[pool];
+  if (!committed_ || !machine.in(PoolState::fencing) || !theirs_.node_armed()) return std::nullopt;
+  if (machine.claim().written_at > committed_->began && view_.partner.heard_at() >= committed_->began)
+    return std::nullopt;
+  return committed_->at + expiry_wait(theirs_.lease_over(pool));
+}
+
+std::optional<LeaseExpiry> NodeSlot::expiry(Instant now, PoolIndex pool) const {
+  const std::optional<Instant> at = expiry_at(pool);
+  if (!at || now < *at) return std::nullopt;
+  return LeaseExpiry{committed_->began, msg::expiry_proof(now - committed_->at, *at - committed_->at)};
+}
+
+void NodeSlot::add_wakeups(Wakeup& wakeup) const {
+  if (!active()) return;
+  if (running_ == Ballot::none) wakeup.at(due_);
+  wakeup.if_ahead(claim_at());
+}
+
+}  // namespace hapair::agent

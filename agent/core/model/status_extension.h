@@ -1,0 +1,37 @@
+// The content of ccm::AgentExtensionLayout. Fields are little-endian and of fixed width. The page's checksum and MAC
+// cover it.
+//
+// A later release raises `version` and uses bytes that are zero here. A reader ignores what it does not know.
+#pragma once
+
+#include <array>
+#include <cstdint>
+
+#include "ccm/wire/status_page.h"
+
+namespace hapair::agent {
+
+inline constexpr std::uint16_t kExtensionVersion = 1;
+
+struct PoolExtensionLayout {
+  std::uint64_t settings_digest;
+  std::uint64_t usage_digest;
+  std::uint64_t ballot_epoch;  // the publisher's highest ballot on the witness
+  std::array<std::uint64_t, 3> zero;
+};
+static_assert(sizeof(PoolExtensionLayout) == 48);
+
+struct StatusExtensionLayout {
+  static constexpr std::uint16_t kLeaseOffered = 1;
+  static constexpr std::uint16_t kLeaseBound = 2;
+  static constexpr std::uint16_t kLeaseArmed = 4;
+  static constexpr std::uint16_t kWantsAcknowledgment = 8;
+
+  std::uint16_t version;  // 0: there is no extension
+  std::uint16_t flags;
+  std::array<std::uint8_t, 252> zero;
+  std::array<PoolExtensionLayout, ccm::kMaxPools> pools;  // in the order of the block's entries
+};
+static_assert(sizeof(StatusExtensionLayout) == sizeof(ccm::AgentExtensionLayout));
+
+}  // namespace hapair::agent
