@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <algorithm>
 
 #include <cerrno>
 #include <cstring>
@@ -19,6 +20,8 @@ std::string_view name_of(const PoolOnDisk& pool, PairSide side) {
   if (side == PairSide::none) return "nobody";
   return pool.slots.at(side == PairSide::lower ? 0 : 1).node.view();
 }
+
+std::string_view title_of(const PoolOnDisk& pool) { return pool.pool.empty() ? "node leases" : pool.pool.view(); }
 
 ccm::OwnershipDecision decided_of(const PoolOnDisk& pool) {
   ccm::OwnershipDecision newest;
@@ -63,22 +66,29 @@ std::string problem_of(const SlotOnDisk& on) {
 }
 
 std::string problem_text(const PoolOnDisk& pool, const SlotOnDisk& on) {
-  return fmt::format("{}: the ownership slot of {} is unusable: {}", pool.pool.view(), on.node.view(), problem_of(on));
+  return fmt::format("{}: the ownership slot of {} is unusable: {}", title_of(pool), on.node.view(), problem_of(on));
+}
+
+std::string decision_line(const PoolOnDisk& pool, const ccm::OwnershipDecision& decided) {
+  if (decided.instance == 0)
+    return pool.pool.empty() ? "" : fmt::format("  {}: no owner committed yet\n", pool.pool.view());
+  const std::string_view owner = name_of(pool, decided.value.owner);
+  if (pool.pool.empty())
+    return fmt::format("  {}: {} committed the last claim (instance {})\n", title_of(pool), owner, decided.instance);
+  return fmt::format("  {}: committed to {} at epoch {} (instance {})\n", pool.pool.view(), owner,
+                     decided.value.epoch.value(), decided.instance);
 }
 
 std::string lines_of(const PoolOnDisk& pool) {
   const ccm::OwnershipDecision decided = decided_of(pool);
-  std::string out = decided.instance == 0 ? fmt::format("  {}: no owner committed yet\n", pool.pool.view())
-                                          : fmt::format("  {}: committed to {} at epoch {} (instance {})\n",
-                                                        pool.pool.view(), name_of(pool, decided.value.owner),
-                                                        decided.value.epoch.value(), decided.instance);
+  std::string out = decision_line(pool, decided);
   for (const SlotOnDisk& on : pool.slots) {
     if (!on.slot) {
       if (on.slot.error() != ccm::SlotError::blank) out += "  " + problem_text(pool, on) + "\n";
       continue;
     }
     if (!under_way(*on.slot, decided)) continue;
-    out += fmt::format("  {}: ballot {} of {} is in progress in instance {}: {}\n", pool.pool.view(), on.slot->ballot,
+    out += fmt::format("  {}: ballot {} of {} is in progress in instance {}: {}\n", title_of(pool), on.slot->ballot,
                        on.node.view(), on.slot->instance,
                        on.slot->voted_in == 0
                            ? "no vote yet"
@@ -116,16 +126,17 @@ PoolsOnDisk observe_pools(const std::string& device, const ccm::DiskPair& of, co
   const ccm::Key slots_key = ccm::slot_key(key);
   const DirectBlock block;
   const bool lower = ccm::side_of(of.node, of.partner) == PairSide::lower;
-  for (std::size_t i = 0; i < pools.size(); ++i) {
-    PoolOnDisk& pool = observed.pools.emplace_back();
-    pool.pool = pools[i];
+  for (std::size_t i = 0; i <= pools.size(); ++i) {
+    const bool for_leases = i == pools.size();
+    PoolOnDisk& pool = for_leases ? observed.leases : observed.pools.emplace_back();
+    if (!for_leases) pool.pool = pools[i];
     pool.slots[0].node = lower ? of.node : of.partner;
     pool.slots[1].node = lower ? of.partner : of.node;
     for (const PairSide side : {PairSide::lower, PairSide::upper}) {
       const ccm::SlotPlace place{.of = of,
                                  .writer = side,
-                                 .pool = pools[i],
-                                 .pool_place = static_cast<std::uint8_t>(i),
+                                 .pool = pool.pool,
+                                 .pool_place = static_cast<std::uint8_t>(for_leases ? ccm::kNodeSlotPlace : i),
                                  .disk = static_cast<std::uint8_t>(disk),
                                  .disks = static_cast<std::uint8_t>(disks)};
       observed.error = read_block(fd, place.block(), block);
@@ -140,7 +151,7 @@ std::string text_of(const PoolsOnDisk& observed) {
   if (observed.error != 0) return fmt::format("  cannot read the ownership slots: {}\n", std::strerror(observed.error));
   std::string out;
   for (const PoolOnDisk& pool : observed.pools) out += lines_of(pool);
-  return out;
+  return out + lines_of(observed.leases);
 }
 
 Json json_of(const PoolsOnDisk& observed) {
@@ -160,11 +171,13 @@ Json json_of(const PoolsOnDisk& observed) {
 
 std::vector<std::string> problems_of(const PoolsOnDisk& observed) {
   std::vector<std::string> problems;
-  for (const PoolOnDisk& pool : observed.pools) {
+  const auto add = [&problems](const PoolOnDisk& pool) {
     for (const SlotOnDisk& on : pool.slots) {
       if (!on.slot && on.slot.error() != ccm::SlotError::blank) problems.push_back(problem_text(pool, on));
     }
-  }
+  };
+  std::ranges::for_each(observed.pools, add);
+  add(observed.leases);
   return problems;
 }
 

@@ -24,6 +24,7 @@ struct PoolOnDisk {
 struct PoolsOnDisk {
   int error = 0;  // errno
   std::vector<PoolOnDisk> pools;
+  PoolOnDisk leases;  // the slots for claims against a node's lease; its pool has no name
 };
 
 // Reads voting disk number `disk` of `disks`, whose header has been checked. Blocks for as long as the disk does.

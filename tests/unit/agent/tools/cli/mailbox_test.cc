@@ -162,6 +162,15 @@ TEST_F(AMailboxDisk, SaysWhichSlotCannotBeUsedAndWhatToDo) {
   EXPECT_THAT(checked.err, HasSubstr(devices_[0] + ": pool-a: the ownership slot of alpha"));
 }
 
+TEST_F(AMailboxDisk, ShowsAClaimAgainstANodeLeaseAndChecksItsSlot) {
+  configure(1);
+  EXPECT_EQ(run({"init", devices_[0]}).code, 0);
+  claim(true, 2);  // the index after the last pool
+  EXPECT_THAT(run({"show"}).out, HasSubstr("  node leases: alpha committed the last claim (instance 1)\n"));
+  folder_.write("key", "another secret of this pair, as long as the first one");
+  EXPECT_THAT(run({"check"}).err, HasSubstr("node leases: the ownership slot of alpha is unusable"));
+}
+
 // Which is what a changed key, or another number of disks, is told to need.
 TEST_F(AMailboxDisk, OfThisPairIsMadeAnewOnlyWhenToldToAndWhileNoNodeBeatsThere) {
   configure(1);
