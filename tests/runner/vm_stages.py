@@ -5,14 +5,14 @@ from stage import Stage, Tier
 # By setup, and then by the end of the stage's name.
 FAILURES = {
     "reserved": {"links": "manual-mount split switch", "power": "mains alone", "hangs": "hang resume",
-                 "resets": "panic reset", "stopped": "resume-stopped"},
-    "leased": {"power": "mains alone switch", "hangs": "hang panic reset"},
+                 "resets": "panic reset", "stopped": "resume-stopped", "repair": "survivor"},
+    "leased": {"power": "mains alone switch", "hangs": "hang panic reset", "repair": "survivor"},
     "array": {"paths": "array-pause new-login", "growth": "grow"},
     "layers": {"zfs": "layers replace resume"},
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
-DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "busy join"}
+DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "busy join", "repair": "survivor"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 CHAOS_SEEDS = {"": (2, 3, 4, 5), "linux-image-6.12-amd64": (1, 6, 7, 8)}  # by kernel

@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 import chaos_checks
-from chaos_actions import ACTIONS, Command, Defect, Hang, Hold, Mains, Move, NodeFailure, PowerOff
+from chaos_actions import ACTIONS, Command, Defect, Hold, NodeFailure, PowerOff
 from chaos_checks import WriterWatch, checking, require
 from chaos_schedule import CLIENTS
 from early_boot import show
@@ -15,7 +15,6 @@ from site_lab import MAILBOX, SiteLab, SitePair, ask, hapair
 from stack_lab import LONG_S, wait
 
 NOTICE_S = 100  # health queries a BMC once a minute
-HANDOVER_S = 10  # from a release until the taker has its lease, or is found silent
 UNPROMISED_S = 50  # a fault lasts this long if service need not return
 
 
@@ -41,20 +40,6 @@ def excuse(action, health):
         return f"health lists {', '.join(listed)} as needing an operator"
     possible = isinstance(action, PowerOff) and health["directions"][0]["possible"]
     return "" if health["level"] == "ok" or possible else f"health said: {health['headline']}"
-
-
-def may_lose_handover(first, last, health):
-    """Whether the target of a move stays down with no device to prove it, and health has warned of that."""
-    unproven = Mains if "bmc" in last.lab.features else (Mains, PowerOff, Hang)
-    return (isinstance(first, Move) and isinstance(last, unproven) and last.server.node != first.pool.home
-            and any(each["kind"] == "handover-lost" for each in health["uncovered"]))
-
-
-def failed_at_release(events, pool_name):
-    """Whether the survivor's events show that it released the pool just before the partner's last verdict."""
-    released = [each["wall_us"] for each in events if each["text"].startswith(f"{pool_name}: releasing -> released")]
-    verdicts = [each["wall_us"] for each in events if each["kind"] == "verdict"]
-    return bool(released and verdicts) and 0 <= verdicts[-1] - released[-1] <= HANDOVER_S * 1e6
 
 
 class Chaos:
@@ -95,18 +80,6 @@ class Chaos:
         time.sleep(6)  # longer than takeover.silence_ms
         self.expect_service(action, health)
 
-    def confirm_if_needed(self, pool, failure):
-        """Acts as the operator for a pool that was moving. The other pools must return without one."""
-        with checking("true-health"):
-            self.pair.wait_writes(self.patience_s, [pool])
-        try:
-            self.pair.wait_writes(NOTICE_S)
-        except MachineError:
-            require(failed_at_release(failure.partner.events(), pool.name), "true-health",
-                    f"{pool.name} stays down, although {failure.server.node} did not fail during its handover")
-            show(f"  {pool.name} needs confirm-down: health lists handover-lost")
-            hapair(failure.partner, f"confirm-down {failure.server.node}")
-
     def disturb(self, actions, pause_s):
         first, last = actions[0], actions[-1]
         if first is not last and isinstance(first, (Defect, Hold)):
@@ -118,8 +91,6 @@ class Chaos:
             first.begin()
         time.sleep(pause_s)
         last.begin()
-        if may_lose_handover(first, last, health) and not excuse(last, health):
-            self.confirm_if_needed(first.pool, last)
         self.settle(last, health)
 
     def repair(self, actions):

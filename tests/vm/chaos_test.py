@@ -1,10 +1,9 @@
-"""The schedules and excuses of the chaos runs. Starts no machine."""
+"""The schedules of the chaos runs. Starts no machine."""
 
 import itertools
 import unittest
 
 from chaos_actions import ACTIONS
-from chaos_rounds import failed_at_release
 from chaos_schedule import PROTECTIONS, draw, parse
 
 PAIR = "protection bmc\npool one alpha nfs disk\n"
@@ -33,14 +32,6 @@ class Schedules(unittest.TestCase):
                      "round hang alpha one, 2", "pool two beta ftp disk", "pool two beta nfs tape", "protection luck"):
             with self.assertRaisesRegex(RuntimeError, "line 3"):
                 parse(PAIR + line)
-
-
-class Handover(unittest.TestCase):
-    def test_only_a_failure_just_after_the_release_excuses_that_pool(self):
-        release = {"kind": "pool-state", "wall_us": 60e6, "text": "one: releasing -> released: the release is on disk"}
-        for pool, at_s, excused in (("one", 60.2, True), ("two", 60.2, False), ("one", 90, False), ("one", 59, False)):
-            verdict = {"kind": "verdict", "wall_us": at_s * 1e6, "text": "beta is unreachable"}
-            self.assertEqual(failed_at_release([release, verdict], pool), excused, (pool, at_s))
 
 
 if __name__ == "__main__":

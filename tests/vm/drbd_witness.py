@@ -5,6 +5,7 @@ from early_boot import show
 from install import expect
 from stack_lab import LONG_S, wait
 from stack_outage import longest_pauses, spread, write_times
+from survivor import Repair
 
 FORGET_SETUP = ("systemctl disable ccmd hapaird hapair-drbd; rm -r /etc/hapair/* /var/lib/hapair/* "
                 "/etc/drbd.d/*.res /etc/systemd/system/hapair-drbd.service; sync")
@@ -24,7 +25,7 @@ class WitnessLab(DrbdLab):
 
 class WitnessCases(DrbdCases):
     lab_class = WitnessLab
-    faults = ("mains", "witness-lost", "split", "hang", "busy", "join")
+    faults = ("mains", "witness-lost", "split", "hang", "busy", "survivor", "join")
     procedures = ()
     init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
 
@@ -112,6 +113,9 @@ class WitnessCases(DrbdCases):
             expect(result.strip() == "timeout", f"the load on {machine.node} has run until its limit")
         expect((lost_leases(), self.lab.power[victim].boots) == (before, boots), f"{victim.node} has kept its lease")
         self.expect_no_fence()
+
+    def survivor(self, victim):
+        Repair(self.lab, self.pair, victim).run()
 
     def join(self, victim):
         """It loses its power, and returns without hapair's files and with blank disks."""

@@ -96,6 +96,7 @@ class Power:
         self.on = False
         self.stays_off = False  # when its QEMU next ends, as after a shutdown
         self.boots = 0
+        self.firmware_ends = 0
         self.commands = []  # that the BMC has carried out
         self.ended = False
         self.simulator = None
@@ -119,7 +120,7 @@ class Power:
             ended = self.on and self.server.pid() is None
             if ended and self.stays_off:
                 self.on = self.stays_off = False
-            elif ended and self.on:
+            elif ended and self.on and time.monotonic() >= self.firmware_ends:
                 self.server.boot(self.lab.kernel, "../initramfs")
                 while self.server.pid() is None and not self.ended:
                     time.sleep(0.01)
@@ -162,7 +163,8 @@ class Power:
         self.stop_bmc()
         self.switch(False)
 
-    def plug_in(self):
+    def plug_in(self, firmware_s=0):
+        self.firmware_ends = time.monotonic() + firmware_s
         self.start_bmc()
         self.switch(True)
 

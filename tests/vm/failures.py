@@ -14,11 +14,12 @@ from install import expect
 from machine import MachineError
 from stack_lab import LONG_S, wait
 from stack_pair import Pool, StackPair
+from survivor import Repair
 
 FILES = Pool("files", "alpha", "nfs", "lvm", "10.9.1.101")
 HOMES = Pool("homes", "beta", "nfs", "disk", "10.9.1.102")
 TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
-ROWS = ("mains", "hang", "panic", "reset", "alone", "switch")
+ROWS = ("mains", "hang", "panic", "reset", "alone", "switch", "survivor")
 # The pools, the other disks, and the cases.
 SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", "resume-stopped", *ROWS)),
           "leased": ((FILES, HOMES), ("mailbox",), ROWS),
@@ -125,6 +126,9 @@ class Failures:
         self.pair.wait_writes()
         expect(not self.lab.power[victim].on, f"{survivor.node} serves alone, and has left {victim.node} off")
         self.lab.power[victim].switch(True)
+
+    def survivor(self, victim):
+        Repair(self.lab, self.pair, victim).run()
 
     def is_harmless(self, what, disturb, may_move=None):
         events = [self.since(server) for server in self.lab.servers]
