@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 #include "agent/base/os/printable.h"
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"

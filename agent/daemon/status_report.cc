@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "agent/base/os/printable.h"
-#include "agent/base/state/hold_cause.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/uncovered.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/daemon/partner_problem.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/version/version.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/health/finding.h"
 #include "ccm/base/enum_text.h"

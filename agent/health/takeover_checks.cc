@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include "agent/base/state/hold_cause.h"
 #include "agent/config/policy_config.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/hold_list.h"

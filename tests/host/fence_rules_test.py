@@ -51,7 +51,7 @@ class Local(unittest.TestCase):
         self.pair.stop("alpha", "hapaird", signal.SIGINT)
         self.assertEqual(list((self.pair.folder / "alpha/running").iterdir()), [])
 
-    def test_a_new_pool_can_use_the_mailbox_slot_of_a_removed_one(self):
+    def test_pools_are_added_and_removed_without_a_ballot_on_the_mailbox_disk(self):
         def reload(change):
             for node in NODES:
                 self.pair.change_config(node, change)
@@ -67,8 +67,8 @@ class Local(unittest.TestCase):
         for name in ("old", "new"):
             pool = {"name": name, "home": "alpha", "resources": [scripted(name)]}
             reload(lambda config: config["pools"].append(pool))
-            self.pair.wait(f"the disk names the owner of {name}", lambda: (
-                f"{name}: committed to alpha" in self.pair.hapair("alpha", "mailbox", "show").stdout))
+            self.pair.wait(f"{name} is served", lambda: self.pair.status("alpha")["pools"][-1]["state"] == "serving")
+            self.assertIn(f"{name}: no owner committed yet", self.pair.hapair("alpha", "mailbox", "show").stdout)
             # The reload has restarted hapaird, and the check also needs the partner's heartbeats.
             self.pair.wait("the disk passes", lambda: self.pair.hapair("alpha", "mailbox", "check").returncode == 0)
             reload(lambda config: config["pools"].pop())

@@ -5,8 +5,8 @@
 #include <cstring>
 #include <utility>
 
-#include "agent/base/state/hold_cause.h"
 #include "agent/core/arbiter/lease.h"
+#include "agent/core/model/hold_cause.h"
 #include "ccm/base/check.h"
 #include "ccm/base/crc32c.h"
 

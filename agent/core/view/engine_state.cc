@@ -1,5 +1,6 @@
 #include "agent/core/view/engine_state.h"
 
+#include <algorithm>
 #include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
 #include "agent/core/messages/node_messages.h"
@@ -86,9 +87,11 @@ const DownProof* EngineState::proof_for(PoolIndex pool) const {
   const StoredProof& proof = partner.proof();
   const bool copy_left = proof.is_from(ProofSource::shutdown) && copies.replicated(pool) &&
                          copies.own(pool).state != CopyState::sole && !witness.available(pool);
-  // Only an operator can say that a machine without the pair's key is not the partner.
-  const bool doubted = answers_without_proof(partner.verdict()) && !proof.is_from(ProofSource::operator_);
-  const bool usable = proof.covers(pool) && !copy_left && !doubted && partner.verdict() != heartbeat::Verdict::unknown;
+  if (!proof.covers(pool) || copy_left) return nullptr;
+  // The partner may have returned unseen, or without the pair's key. A proof that was made since still counts.
+  const heartbeat::Verdict verdict = partner.verdict();
+  const bool blind = verdict == heartbeat::Verdict::unknown || verdict == heartbeat::Verdict::unproven;
+  const bool usable = !blind || proof.get()->at >= std::max(partner.assessment().since, lifecycle.started_at());
   return usable ? &*proof.get() : nullptr;
 }
 

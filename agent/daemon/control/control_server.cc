@@ -11,7 +11,7 @@
 #include <ranges>
 
 #include "agent/base/os/printable.h"
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/daemon/control/control_rights.h"
 #include "ccm/base/join.h"
 #include "ccm/base/unix_socket.h"

@@ -6,7 +6,7 @@
 #include <bit>
 #include <cstring>
 #include <utility>
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/core/model/inhibition.h"
 #include "ccm/base/crc32c.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/render/merged_history.h"
 #include "ccm/base/enum_text.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <iterator>
 #include "agent/base/os/run_to_end.h"
-#include "agent/base/state/hold_cause.h"
 #include "agent/config/reload_rules.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
 #include "agent/health/hold_list.h"

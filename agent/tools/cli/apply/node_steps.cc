@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <iostream>
 #include <iterator>
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/health/hold_list.h"
 #include "agent/tools/cli/apply/backup_collection.h"
 #include "agent/tools/cli/apply/daemon_control.h"

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/tools/cli/commands/outcome.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/fleet_text.h"

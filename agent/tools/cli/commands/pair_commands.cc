@@ -3,7 +3,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <memory>
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/health/holds/hold_notes.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/outcome.h"

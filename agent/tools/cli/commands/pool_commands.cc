@@ -1,7 +1,7 @@
 // `hapair pool` and `hapair standby`.
 #include <memory>
 
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/commands/hold_options.h"

@@ -182,5 +182,14 @@ TEST(OwnershipSlot, OfANodeThatHasUsedNoBallotComesBack) {
   EXPECT_EQ(decode_slot(block, golden_place(), golden_key()), first);
 }
 
+TEST(OwnershipSlots, OfARemovedPoolAreFreeForANewOne) {
+  const auto block = golden_bytes(kGoldenSlot, kDiskBlockBytes);
+  SlotPlace place = golden_place();
+  place.pool = *PoolName::parse("new");
+  EXPECT_EQ(decode_slot(block, place, golden_key(), std::array{place.pool}).error(), SlotError::blank);
+  EXPECT_EQ(decode_slot(block, place, golden_key(), std::array{place.pool, golden_place().pool}).error(),
+            SlotError::foreign_pool);
+}
+
 }  // namespace
 }  // namespace hapair::ccm

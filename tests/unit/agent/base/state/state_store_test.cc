@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <future>
 
-#include "agent/base/state/hold_cause.h"
+#include "agent/core/model/hold_cause.h"
 #include "ccm/base/crc32c.h"
 #include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
