@@ -84,8 +84,8 @@ set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
 # These test the tools of the demo and of the other tests, and not the product.
 set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup host.command-lines
   PROPERTIES LABELS long-host)
-set_tests_properties(host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
+set_tests_properties(host.access host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
-set_tests_properties(host.split host.truth.short host.access host.rules.commands PROPERTIES COST 120)
+set_tests_properties(host.split host.truth.short host.rules.commands PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak
   host.operations.TheManual host.health.local host.apply.short host.smb PROPERTIES COST 50)

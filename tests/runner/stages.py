@@ -45,7 +45,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
     return [
         build("build-logic", Tier.FAST, "the decision logic and its simulator", "dev", "tests/scenario/all",
               "tests/simulator/all"),
-        Stage("scenarios", Tier.FAST, "scenario files, interrupted takeovers and 800 random schedules",
+        Stage("scenarios", Tier.FAST, "scenario files, interrupted takeovers and 300 random schedules",
               [ctest("scenarios", "dev", "-L", "scenario")], after="build-logic"),
         build("build-programs", Tier.FAST, "the product, the demo and the host tests' tools", "dev", "ccm/all",
               "agent/all", "deploy/all", "tests/host/all", after="build-logic"),

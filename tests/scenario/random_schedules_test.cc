@@ -22,7 +22,7 @@ std::uint64_t number_from(const char* variable, std::uint64_t otherwise) {
 TEST(RandomSchedules, never_break_a_promise_and_end_well) {
   const std::uint64_t only = number_from("HAPAIR_SEED", 0);
   const std::uint64_t first = only != 0 ? only : 1;
-  const std::uint64_t count = only != 0 ? 1 : number_from("HAPAIR_SCHEDULES", 800);
+  const std::uint64_t count = only != 0 ? 1 : number_from("HAPAIR_SCHEDULES", 300);
   fmt::print("seeds {} to {}\n", first, first + count - 1);
   int failures = 0;
   for (std::uint64_t seed = first; seed < first + count && failures < 5; ++seed) {

@@ -55,6 +55,7 @@ void NodeLease::on_partners_claim(Instant now, std::uint64_t instance) {
 }
 
 void NodeLease::follow_revocation(Instant now) {
+  if (now >= overdue_at()) missed_ = renewal_due_at();
   // The partner has returned, and needs a moment to cancel the lease.
   if (std::exchange(was_waived_, waived()) && !waived()) until_ = now + basis_.duration();
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
@@ -80,9 +81,14 @@ bool NodeLease::has_given_up_all() const {
   return true;
 }
 
+Instant NodeLease::renewal_due_at() const {
+  return std::max({checked_at_.value_or(Instant()), began_at_, view_.lifecycle.started_at()}) + basis_.duration() / 2;
+}
+
+// After a late wakeup, an answer may still be queued. That does not excuse a renewal that was overdue before.
 Instant NodeLease::overdue_at() const {
-  const Instant since = std::max({checked_at_.value_or(Instant()), began_at_, view_.lifecycle.started_at()});
-  return std::max(since + basis_.duration() / 2, partner_.silence().caught_up_at());
+  const Instant due = renewal_due_at();
+  return missed_ == due ? due : std::max(due, partner_.silence().caught_up_at());
 }
 
 Instant NodeLease::end_of(PoolIndex pool) const {

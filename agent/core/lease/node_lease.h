@@ -96,6 +96,7 @@ class NodeLease {
   void begin_again(Instant now);
   [[nodiscard]] bool stores_claims() const { return view_.config.policy.lease_arbiter != LeaseArbiter::quorum; }
   [[nodiscard]] Instant until() const;
+  [[nodiscard]] Instant renewal_due_at() const;
   [[nodiscard]] bool valid(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool possesses(PoolIndex pool) const;
   [[nodiscard]] bool has_given_up_all() const;
@@ -109,6 +110,7 @@ class NodeLease {
   std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
   std::optional<Instant> until_;       // empty until this hapaird has renewed the lease
   std::optional<Instant> checked_at_;  // the start of the arbiter's newest renewal
+  std::optional<Instant> missed_;      // when the last renewal that became overdue was due
   std::optional<std::uint64_t> revoked_by_;
   Instant steady_since_;
   Instant began_at_;

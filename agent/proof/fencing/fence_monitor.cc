@@ -109,7 +109,10 @@ std::optional<Instant> FenceMonitor::due_at(const Entry& entry, const Presence& 
   if (!partner.alive && reading->ended < entry.off_expected_until) return reading->ended + kVerifyInterval;
   const bool healthy = device.health() == DeviceHealth::ok;
   // Query again soon if the partner is alive now but was not at the last query, which thus could not verify the device.
-  const bool outdated = partner.alive && !reading->partner_alive && (!healthy || reading->state == PowerState::off);
+  // An "off" from before the current verdict proves nothing either.
+  const bool off = reading->state == PowerState::off;
+  const bool outdated =
+      partner.alive ? !reading->partner_alive && (!healthy || off) : off && reading->began < partner.since;
   return reading->ended + (outdated ? kVerifyInterval : healthy ? kHealthyInterval : kUnhealthyInterval);
 }
 
