@@ -382,7 +382,6 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
   const AgentConfig config = with_usable_devices(given);
   if (config.arbiter == ArbiterKind::pacemaker) return under_pacemaker(config);
   const std::string partner = config.pair.partner.text();
-  const std::string node = config.pair.node.text();
   const TakeoverConfig& takeover = config.takeover;
   std::vector<Forecast> all;
   all.push_back(

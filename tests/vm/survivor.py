@@ -45,7 +45,7 @@ class Repair:
         folder = f"{self.files.directory}/late-{self.victim.node}"
         self.survivor.must(f"mkdir {folder}", LONG_S)
         self.hapair(f"share add {self.files.name} 'export={folder} 10.9.1.7(rw)' --partner-down")
-        expect(folder in self.hapair("share list"), "the new export is listed")
+        expect(folder in self.hapair(f"share list {self.files.name}"), "the new export is listed")
 
     def restart_daemon(self):
         self.survivor.must("systemctl restart hapaird", LONG_S)
@@ -75,6 +75,7 @@ class Repair:
         expect((power.commands, power.boots) == ([], boots + 1), f"{self.victim.node} has booted once, with no fence")
 
     def run(self):
+        self.hapair("apply")  # --partner-down needs one file for both nodes
         own_boots = self.power[self.survivor].boots
         for what, step in (("the loss of its partner", self.power[self.victim].pull_cord),
                            ("pool stop and start", self.stop_and_start),
