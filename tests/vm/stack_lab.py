@@ -128,7 +128,7 @@ class Server(StackMachine):
         return {pool["name"] for pool in pools if pool["state"] == "serving"}
 
     def events(self):
-        return [json.loads(line) for line in self.must("hapair events --last 2000 --json").splitlines()]
+        return [json.loads(line) for line in self.must("hapair events --last 2000 --json", LONG_S).splitlines()]
 
 
 class Client(StackMachine):

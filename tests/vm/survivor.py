@@ -32,7 +32,7 @@ class Repair:
     def fail_a_start(self):
         """A file is in the place of the mount point, until a start has failed."""
         def failures():
-            return sum(event["kind"] == "resource-failed" for event in self.survivor.events())
+            return int(self.hapair("events --last 2000 --json | grep resource-failed | wc -l"))
         directory = self.files.directory
         self.hapair(f"pool stop {self.files.name} --wait")
         self.survivor.must(f"rmdir {directory} && touch {directory}")
