@@ -16,7 +16,6 @@
 #include "agent/core/fencing/fence_rule.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
-#include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {
 namespace {
@@ -413,12 +412,11 @@ std::vector<Forecast> forecast(const AgentConfig& given) {
            : "it keeps its pools, if its shutdown.hand_over is false as here, and this node waits " +
                  forecast_time(takeover.reboot_silent) + " for it to boot",
        true});
-  if (lease_wait(config)) {
-    const Duration renewed = config.lease.duration + config.lease.stop;
+  if (const auto wait = lease_wait(config)) {
     const std::string reset = fmt::format(
         "its pools keep running while it restarts; their leases are not renewed, so within {} they stop or its "
         "watchdog resets it, and this node takes over once that is proven",
-        forecast_time(renewed + ccm::reset_bound_of(config.pair.watchdog->timeout)));
+        forecast_time(*wait));
     all.push_back({FailureKind::daemon_lost,
                    fmt::format("{}'s hapaird or ccmd crashes or hangs, and does not recover", partner), reset, true});
   } else {

@@ -80,10 +80,11 @@ bool names_outlet(const FenceDeviceConfig& device) {
 std::string wait_text(const AgentConfig& config, Duration wait) {
   if (config.arbiter == ArbiterKind::corosync) {
     return fmt::format(
-        "{} after this node gains quorum without it, plus 5.2 x quorum.device.timeout if there is a quorum device",
+        "{} after this node gains quorum without it, plus up to 5.2 x quorum.device.timeout if there is a quorum "
+        "device",
         forecast_time(wait));
   }
-  return fmt::format("{} after the claim is committed to the mailbox disks", forecast_time(wait));
+  return fmt::format("{} after it is first claimed on the mailbox disks", forecast_time(wait));
 }
 
 }  // namespace hapair::agent

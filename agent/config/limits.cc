@@ -44,7 +44,8 @@ Duration silent_after(const AgentConfig& config) {
 std::optional<Duration> lease_wait(const AgentConfig& config) {
   const bool leases = config.arbiter == ArbiterKind::mailbox || config.arbiter == ArbiterKind::corosync;
   if (!leases || !config.pair.watchdog) return std::nullopt;
-  const Duration over = config.lease.duration + config.lease.stop + ccm::reset_bound_of(config.pair.watchdog->timeout);
+  const Duration timeout = config.pair.watchdog->timeout;
+  const Duration over = config.lease.duration + lease_grace(config.lease.stop, timeout) + ccm::reset_bound_of(timeout);
   return expiry_wait(std::chrono::ceil<std::chrono::milliseconds>(over));
 }
 
@@ -68,7 +69,7 @@ Tolerance tolerance(const AgentConfig& config) {
       std::ranges::any_of(config.pair.networks, [](const auto& network) { return network.device.empty(); });
   const Duration resume = std::max<Duration>(silent_after(config), milliseconds(100));
   const Duration link_outage = limit - resume - (udp ? Duration{} : milliseconds(700));
-  if (config.pair.watchdog) at_most(config.pair.watchdog->timeout * 3 / 4, "ccm.watchdog.timeout_ms");
+  if (config.pair.watchdog) at_most(ccm::earliest_reset_of(config.pair.watchdog->timeout), "ccm.watchdog.timeout_ms");
   return {std::max(limit - resume, Duration{}), std::max(link_outage, Duration{}), key};
 }
 

@@ -16,8 +16,8 @@ Duration beats_end(const AgentConfig& config);
 Duration silent_after(const AgentConfig& config);
 
 // How long a claimant waits until the owner has stopped the pool or been reset. With mailbox disks, the wait starts
-// when the claim is committed. With Corosync (without a quorum device), it starts when this node has quorum without the
-// partner. Empty if there are no leases.
+// when the partner is unreachable. With Corosync (without a quorum device), it starts when this node has quorum without
+// the partner. Empty if there are no leases.
 std::optional<Duration> lease_wait(const AgentConfig& config);
 
 // The longest disturbances that cause no fence and stop no pool.

@@ -41,19 +41,19 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   }
   if (wait) {
     // Fencing and the wait for the lease run in parallel, and the first proof counts.
+    const bool quorum = config.arbiter == ArbiterKind::corosync;
+    const Duration timeout = config.pair.watchdog->timeout;
     steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
-                                 config.arbiter == ArbiterKind::corosync
-                                     ? "Corosync forms a ring with quorum and without it"
-                                     : "it stays silent, and the claim is committed to the mailbox disks"),
-                     config.arbiter == ArbiterKind::corosync ? std::nullopt : std::optional(kClaimRests)});
+                                 quorum ? "Corosync forms a ring with quorum and without it"
+                                        : "during the silence, this node claims its lease on the mailbox disks"),
+                     quorum ? std::nullopt : std::optional(kClaimRests)});
     steps.push_back(
-        {fmt::format(
-             "{}its lease expires: lease.duration_ms ({}), lease.stop_ms ({}), the watchdog's reset time ({}), "
-             "and 1 % for clock drift{}",
-             devices.empty() ? "" : "and ", forecast_time(config.lease.duration), forecast_time(config.lease.stop),
-             forecast_time(ccm::reset_bound_of(config.pair.watchdog->timeout)),
-             config.arbiter == ArbiterKind::corosync ? "; plus 5.2 x quorum.device.timeout if there is a quorum device"
-                                                     : ""),
+        {fmt::format("{}its lease expires: lease.duration_ms ({}), the watchdog's reset time ({}), the part of "
+                     "lease.stop_ms that does not overlap with that ({}), and 1 % for clock drift{}",
+                     devices.empty() ? "" : "and ", forecast_time(config.lease.duration),
+                     forecast_time(ccm::reset_bound_of(timeout)),
+                     forecast_time(lease_grace(config.lease.stop, timeout)),
+                     quorum ? "; plus up to 5.2 x quorum.device.timeout if there is a quorum device" : ""),
          wait});
   }
   if (devices.empty() && !wait) {

@@ -10,7 +10,7 @@ hapair_library(hapair_agent_core OPTIMISED
           flow/fence_driver.cc flow/lease_driver.cc flow/proof_keeper.cc
           flow/partner_follower.cc flow/poison_handler.cc flow/pool_changer.cc flow/pool_driver.cc
           flow/pool_overlap.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc flow/standby_probe.cc
-          flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc lease/lease_manager.cc
+          flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc
           lease/lease_agreement.cc lease/node_lease.cc lease/node_slot.cc
           lease/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc lease/witness_ballots.cc
           messages/cluster_messages.cc
@@ -18,7 +18,8 @@ hapair_library(hapair_agent_core OPTIMISED
           messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
           messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
           messages/proof_text.cc messages/recovery_messages.cc model/model.cc model/partner_view.cc model/pool_change.cc
-          model/transitions.cc node/directive_set.cc node/inhibition_set.cc ownership/ownership_store.cc
+          model/transitions.cc node/directive_set.cc node/inhibition_set.cc
+          older/lease_manager.cc older/ownership_ballots.cc ownership/ownership_store.cc
           ownership/permit.cc ownership/record_merge.cc partner/copies.cc partner/copy_leases.cc
           partner/disk_contact.cc partner/last_contact.cc partner/stored_proof.cc partner/partner_blocks.cc
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc

@@ -102,6 +102,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
                 .lease_arbiter = lease_arbiter_of(config.arbiter),
                 .lease = config.lease.duration,
                 .lease_stop = config.lease.stop,
+                .watchdog_timeout = config.pair.watchdog ? config.pair.watchdog->timeout : Duration{},
                 .silence = config.takeover.silence,
                 .fence_delay = split_times(config.fencing).delay,
                 .fence_acting = split_times(config.fencing).acting,

@@ -6,8 +6,6 @@
 namespace hapair::ccm {
 namespace {
 
-constexpr int kFeedsPerTimeout = 4;
-
 bool is_free(const FedUntilEntry& entry) { return entry.until_ns == kSaysNothing; }
 
 // A nonzero deadline marks the entry as in use, so write it after the name.

@@ -46,6 +46,12 @@ constexpr Duration reset_bound_of(Duration device_timeout) {
   return kResetBoundInTimeouts * device_timeout + kWatchdogGranularity;
 }
 
+// How long a node whose ccmd works is sure to run after a client's deadline, or after ccmd has stalled.
+inline constexpr int kFeedsPerTimeout = 4;
+constexpr Duration earliest_reset_of(Duration device_timeout) {
+  return device_timeout - device_timeout / kFeedsPerTimeout;
+}
+
 // A container's watchdog (ccm/container/node_init.h) meets the same bound. Its timeout counts from the decision to
 // feed, and ccmd's death does not feed it, so it expires before T + D. That leaves D + 1 s for the kernel to end the
 // processes and unmount the container's file systems.
@@ -66,7 +72,7 @@ enum class WatchdogProblem : std::uint8_t {
   none = 0,
   cannot_open = 1,      // opening the device failed with `error`
   no_watchdog = 2,      // the path is not a watchdog device
-  other_timeout = 3,    // the device refused the timeout, and uses `timeout_ms`
+  other_timeout = 3,    // the device uses `timeout_ms`, which is too short or too long
   alarm_only = 4,       // its driver raises an alarm instead of resetting
   ends_with_ccm = 5,    // the driver stops the watchdog if ccmd dies: no magic close, and nowayout is off
   feed_refused = 6,     // feeding the device failed with `error`

@@ -1,6 +1,6 @@
 /*
- * One lease for each node, and the stored proof that its expiry gives. See agent/core/lease/node_lease.h and
- * agent/core/partner/stored_proof.h. A ballot on the node slot is one step here.
+ * One lease for each node, and the stored proof that its expiry gives. See agent/core/lease/node_lease.h,
+ * agent/core/lease/node_slot.h and agent/core/partner/stored_proof.h. A ballot on the node slot is one step here.
  *
  * A node may start the pool if it possesses it, has a stored proof, or has read an offer. Either node may read the
  * other's status at any time, or never. Possession outlasts a stop, and the agreement on leases outlasts a boot.
@@ -8,10 +8,13 @@
  * Rule:
  *   one_owner   the pool never runs on both nodes
  *
- * Bounds: CLAIMS committed claims, CRASHES losses of power, RELEASES releases and CANCELS withdrawn leases. A lease
+ * Bounds: CLAIMS revocations, any number of challenges, CRASHES losses of power, RELEASES releases and CANCELS withdrawn leases. A lease
  * lasts for LEASE ticks, which include the time to stop.
  *
  * mutant no_wait [one_owner]: a committed claim is a proof at once
+ * mutant challenge_ignored [one_owner]: a node renews its lease without answering a challenge
+ * mutant answer_overlooked [one_owner]: a node counts from its challenge although the partner has answered it
+ * mutant challenge_hides_revocation [one_owner]: a node follows its own revocation with a challenge
  * mutant proof_outlives_revocation [one_owner]: a node keeps its proof although its own lease was revoked
  * mutant possession_outlives_revocation [one_owner]: a revoked node keeps a stopped pool
  * mutant proof_outlives_contact [one_owner]: a node keeps its proof although it has heard its partner
@@ -25,7 +28,8 @@
 #define RELEASES 1
 #define CANCELS 1
 #define LEASE 2
-#define NOBODY 2
+
+mtype = { answer, challenge, revocation };
 
 typedef Node {
   bool bound = true;
@@ -43,22 +47,39 @@ typedef Node {
   byte epoch;
   byte left;           /* of the lease */
   byte wait;
-  byte obeyed
+  bool counts          /* `wait` runs since its own challenge */
 };
 Node node[2];
-byte claimant = NOBODY;
-byte instance, crashes, releases, cancels;
+mtype newest = answer; /* the decision on the node slot */
+bit author;
+byte claims, crashes, releases, cancels;
 byte highest = 1;      /* stands for the rules that make each new epoch the highest */
 
 #define ME node[n]
 #define PEER node[1 - n]
-#define REVOKED (claimant == 1 - n && ME.obeyed != instance)
+#define BLOCKED (author != n && newest != answer)
+#define REVOKED (author != n && newest == revocation)
 #define MAY_START (!ME.bound || ME.left > 0)
 
 #ifdef MUTANT_no_wait
 #define WAIT 0
 #else
 #define WAIT LEASE
+#endif
+#ifdef MUTANT_challenge_ignored
+#define RENEWS (!REVOKED)
+#else
+#define RENEWS (!BLOCKED)
+#endif
+#ifdef MUTANT_answer_overlooked
+#define UNBROKEN ME.counts
+#else
+#define UNBROKEN (ME.counts && author == n && newest != answer)
+#endif
+#ifdef MUTANT_challenge_hides_revocation
+#define MAY_CHALLENGE (!BLOCKED)
+#else
+#define MAY_CHALLENGE (newest == answer)
 #endif
 #ifdef MUTANT_offer_from_before_revocation
 #define CREDIBLE true
@@ -79,6 +100,11 @@ inline take() {
   ME.offer = 0
 }
 
+inline decide(kind) {
+  newest = kind;
+  author = n
+}
+
 inline obey() {
   if
   :: ME.bound ->
@@ -95,8 +121,9 @@ inline obey() {
   :: else
   fi;
   ME.waits = false;
+  ME.counts = false;
   ME.wait = 0;
-  ME.obeyed = instance
+  decide(answer)
 }
 
 inline hear() {
@@ -104,6 +131,7 @@ inline hear() {
   ME.proof = false;
 #endif
   ME.waits = false;
+  ME.counts = false;
   ME.wait = 0;
   ME.armed = PEER.bound && !PEER.withdrawn;
   ME.offer = (PEER.offers && !PEER.proof -> PEER.epoch : 0);
@@ -119,7 +147,10 @@ inline hear() {
 inline crash() {
   crashes++;
 #ifdef MUTANT_proof_outlives_boot
-  ME.obeyed = instance;
+  if
+  :: REVOKED -> decide(answer)
+  :: else
+  fi;
 #else
   ME.proof = false;
 #endif
@@ -127,6 +158,7 @@ inline crash() {
   ME.runs = false;
   ME.offers = false;
   ME.waits = false;
+  ME.counts = false;
   ME.withdrawn = false;
   ME.withdrawal_seen = false;
   ME.unseen = true;
@@ -139,10 +171,13 @@ inline crash() {
 proctype Server(byte n) {
 end:
   do
-  :: d_step { !REVOKED && ME.left < LEASE -> ME.left = LEASE }
+  :: d_step { RENEWS && ME.left < LEASE -> ME.left = LEASE }
   :: d_step { REVOKED -> obey() }
-  :: d_step { ME.armed && !REVOKED && !ME.waits && !ME.proof && instance < CLAIMS ->
-              instance++; claimant = n; ME.waits = true; ME.wait = WAIT }
+  :: d_step { BLOCKED && !REVOKED -> decide(answer) }
+  :: d_step { ME.armed && MAY_CHALLENGE && !ME.waits && !ME.proof && claims < CLAIMS ->
+              decide(challenge); ME.counts = true; ME.wait = WAIT }
+  :: d_step { ME.armed && !BLOCKED && !ME.waits && !ME.proof && claims < CLAIMS ->
+              claims++; ME.wait = (UNBROKEN -> ME.wait : WAIT); decide(revocation); ME.waits = true; ME.counts = false }
   :: d_step { ME.waits && ME.wait == 0 && ME.armed && MAY_START -> ME.waits = false; ME.proof = true }
   :: d_step { ME.proof && !ME.held && MAY_START -> take() }
   :: d_step { ME.offer > ME.epoch && !ME.held && MAY_START && CREDIBLE -> take() }

@@ -1,5 +1,6 @@
 // At no instant can both nodes write to one disk, whichever pool it is in and whoever holds it.
 #include <fmt/core.h>
+#include <array>
 
 #include "tests/scenario/checker.h"
 #include "tests/scenario/world.h"
@@ -9,17 +10,38 @@ namespace {
 
 class OneWriter final : public Checker {
  public:
-  // A writer is added only by a start.
+  // A writer is added by a start, or when a replicated pool resumes.
   void on_action(World& world, NodeIndex node, const agent::RunResource& action) override {
     if (action.action != agent::ResourceAction::start || world.fence_lied()) return;
     if (world.reserved_disks().refuses_start(node, action)) return;
     const DiskIndex disk = world.configuration(node).disk_of(action.resource);
     if (!world.writes_to(1 - node, disk) || world.reserved_disks().refuses_writes(1 - node, disk)) return;
+    if (world.suspended(1 - node, disk)) {
+      overtaken_.at(1 - node).at(disk) = true;
+      return;
+    }
     world.violation(fmt::format("two writers: {} starts a resource of {} on {}, which {} has in use\n{}",
                                 world.name(node), world.plan(action.resource.pool).name.view(),
                                 disk == kSpareDisk ? "the spare disk" : "its disk", world.name(1 - node),
                                 world.describe()));
   }
+
+  // A copy whose I/O is frozen and whose address is down may stay mounted. It must never resume after a takeover.
+  void after_event(World& world) override {
+    for (NodeIndex node = 0; node < World::kNodes; ++node) {
+      for (DiskIndex disk = 0; disk < kAllPools; ++disk) {
+        bool& overtaken = overtaken_.at(node).at(disk);
+        overtaken = overtaken && world.writes_to(node, disk);
+        if (!overtaken || world.suspended(node, disk)) continue;
+        overtaken = false;
+        world.violation(fmt::format("two writers: {} resumes {}, which {} has started meanwhile\n{}", world.name(node),
+                                    world.plan(disk).name.view(), world.name(1 - node), world.describe()));
+      }
+    }
+  }
+
+ private:
+  std::array<std::array<bool, kAllPools>, World::kNodes> overtaken_{};
 };
 
 }  // namespace

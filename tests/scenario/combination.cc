@@ -63,12 +63,13 @@ json config_json(const Combination& combination, NodeIndex node = 0) {
       {"rails", {{{"name", "eth1"}, {"fabric", "iwarp"}, {"address", "10.0.0.1"}, {"partner_address", "10.0.0.2"}}}}};
   if (combination.network)
     ccm["networks"] = {{{"name", "lan"}, {"address", "10.0.1.1"}, {"partner_address", "10.0.1.2"}}};
-  if (combination.watchdog) ccm["watchdog"] = {{"device", "/dev/watchdog0"}, {"timeout_ms", 10'000}};
+  if (combination.watchdog) ccm["watchdog"] = {{"device", "/dev/watchdog0"}, {"timeout_ms", 5000}};
   if (combination.mailbox_disk) ccm["mailbox_disks"] = {{{"name", "mailbox"}, {"device", "/dev/mailbox"}}};
   json config{{"pair", "lab"},
               {"node", node == 0 ? "a" : "b"},
               {"partner", node == 0 ? "b" : "a"},
               {"ccm", ccm},
+              {"lease", {{"stop_ms", 4000}}},
               {"arbiter", kArbiterNames.at(std::to_underlying(combination.arbiter))},
               {"pools", {pool_json(combination, 0), pool_json(combination, 1)}}};
   if (combination.devices) config["fencing"] = {{"devices", devices_json(combination)}};

@@ -82,6 +82,7 @@ class Drawer {
       options.policy.lease_arbiter = chance(90) ? agent::LeaseArbiter::mailbox : agent::LeaseArbiter::none;
       options.policy.lease = milliseconds(chance(50) ? 2000 : 1000);
       options.policy.lease_stop = milliseconds(chance(50) ? 4000 : 1000);
+      options.policy.watchdog_timeout = options.watchdog_time;
       options.policy.fences = chance(50);
     }
     static constexpr Duration kMonitorIntervals[] = {seconds(1), seconds(10), seconds(60), seconds(60)};

@@ -11,7 +11,6 @@ namespace hapair::world {
 namespace {
 
 constexpr Duration kResume = milliseconds(100);
-constexpr Duration kWatchdogPause = seconds(2);
 
 void connect(World& world, bool up) {
   world.set_link(up);
@@ -80,7 +79,8 @@ void add_tolerance(Plan& plan, std::uint64_t seed) {
   acts.push_back(disturbance(std::nullopt, within(policy.silence)));
   // The simulated Corosync needs as long for a new ring as these worlds' leases last.
   if (!options.corosync) {
-    acts.push_back(disturbance(pick(2), within(options.mailbox_disks > 0 ? std::min(limit, kWatchdogPause) : limit)));
+    acts.push_back(disturbance(
+        pick(2), within(options.mailbox_disks > 0 ? std::min(limit, options.watchdog_time - seconds(1)) : limit)));
   }
   acts.push_back(split(policy.silence + seconds(6),
                        policy.fences && policy.automatic_takeover && options.mailbox_disks == 0 && !options.corosync));

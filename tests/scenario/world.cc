@@ -62,7 +62,8 @@ void use_shipped_timings(WorldOptions& options) {
   policy.giveback_stable = seconds(10);
   policy.queries_power = policy.fences || policy.cluster_decides;
   policy.lease = seconds(options.corosync ? 20 : 5);
-  policy.lease_stop = seconds(10);
+  policy.lease_stop = seconds(4);
+  policy.watchdog_timeout = options.watchdog_time = seconds(5);
 }
 
 World::World(const WorldOptions& options)

@@ -68,6 +68,7 @@ struct WorldOptions {
   agent::OnStopFailure on_stop_failure = agent::OnStopFailure::fence;
   bool watchdog = false;  // each node has one, also without leases
   bool mailbox_has_watchdog = true;
+  Duration watchdog_time = seconds(3);
   // So many rails, over which the shipped handshake and session run (world_rails.h); 0: looks at the partner are a
   // stand-in that knows the whole world.
   std::size_t rails = 0;

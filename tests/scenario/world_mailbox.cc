@@ -19,9 +19,6 @@ constexpr Duration kDiskDeadline = milliseconds(400);
 constexpr int kLatestWriteMs = 3000;  // after its deadline
 constexpr Duration kPatience = milliseconds(1500);
 constexpr Duration kBackoff = milliseconds(40);
-constexpr Duration kWatchdogTime = seconds(3);
-// Of a device of that time (WatchdogStanding::bound).
-constexpr Duration kWatchdogBound = kWatchdogTime * 2 + seconds(1);
 
 }  // namespace
 
@@ -183,7 +180,7 @@ void World::feed_watchdog(NodeIndex index) {
   }
   const std::uint64_t of_corosync = own.knows_corosync ? agent::quorum_digest("the world's") : 0;
   const agent::LeasePreconditions ground{.watchdog = true,
-                                         .bound = kWatchdogBound,
+                                         .bound = options_.watchdog_time * 2 + seconds(1),
                                          .fed_until = node.fed_until,
                                          .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(own.areas)};
   if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog &&
@@ -196,11 +193,11 @@ void World::feed_watchdog(NodeIndex index) {
 // The device: it stands still for nothing, and starts with the first feed.
 void World::watch_watchdog(NodeIndex index) {
   const std::uint64_t life = nodes_[index].power_life;
-  const Duration left = nodes_[index].fed_at + kWatchdogTime - now_;
+  const Duration left = nodes_[index].fed_at + options_.watchdog_time - now_;
   schedule(left, Scope::world, index, [this, index, life] {
     Node& node = nodes_[index];
     if (!node.powered || node.power_life != life) return;
-    if (now_ - node.fed_at < kWatchdogTime) return watch_watchdog(index);
+    if (now_ - node.fed_at < options_.watchdog_time) return watch_watchdog(index);
     fault();
     told_.push_back({index, agent::Record{.when = now_,
                                           .severity = agent::Severity::error,

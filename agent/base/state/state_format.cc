@@ -92,7 +92,8 @@ StateLeasesLayout leases_of(const DurableState& state) {
                 .armed_over_ms = static_cast<std::uint32_t>(armed.over.count()),
                 .bound_arbiter = bound.arbiter,
                 .armed_arbiter = armed.arbiter,
-                .obeyed_instance = pair.obeyed_instance,
+                .bound_fed_ms = static_cast<std::uint32_t>(bound.fed.count()),
+                .armed_fed_ms = static_cast<std::uint32_t>(armed.fed.count()),
                 .in_sync_at = {}};
   for (std::size_t i = 0; i < state.pools.size(); ++i) {
     layout.in_sync |= state.pools[i].in_sync_at ? 1U << i : 0;
@@ -105,7 +106,6 @@ bool has_no_lease(const PoolDurable& pool) {
   return !pool.leased && pool.armed == Epoch() && pool.lease_over.count() == 0;
 }
 
-// An obeyed claim matters only while this node is bound.
 bool fits_in_mailbox(const StateLeasesLayout& layout, const DurableState& state) {
   return layout.flags < StateLeasesLayout::kBound && layout.in_sync == 0 && !state.pools.empty() &&
          has_no_lease(state.pools.front());
@@ -120,16 +120,17 @@ bool take_leases(std::span<const std::byte> bytes, DurableState& state) {
       (state.pools.front().mailbox ^ kFlagsInMailbox) < Layout::kBound)
     layout.flags = static_cast<std::uint32_t>(std::exchange(state.pools.front().mailbox, 0) ^ kFlagsInMailbox);
   const auto has = [&layout](std::uint32_t flag) { return (layout.flags & flag) != 0; };
-  state.pair = {.same_rules = has(Layout::kSameRules),
-                .signs_tested = has(Layout::kSignsTested),
-                .obeyed_instance = layout.obeyed_instance};
-  if (has(Layout::kBound)) state.pair.bound = {milliseconds(layout.bound_over_ms), layout.bound_arbiter};
-  if (has(Layout::kArmed)) state.pair.armed = {milliseconds(layout.armed_over_ms), layout.armed_arbiter};
+  state.pair = {.same_rules = has(Layout::kSameRules), .signs_tested = has(Layout::kSignsTested)};
+  if (has(Layout::kBound))
+    state.pair.bound = {milliseconds(layout.bound_over_ms), milliseconds(layout.bound_fed_ms), layout.bound_arbiter};
+  if (has(Layout::kArmed))
+    state.pair.armed = {milliseconds(layout.armed_over_ms), milliseconds(layout.armed_fed_ms), layout.armed_arbiter};
   for (std::size_t i = 0; i < state.pools.size(); ++i) {
     if ((layout.in_sync >> i & 1U) != 0) state.pools[i].in_sync_at = Epoch(layout.in_sync_at.at(i));
   }
   return leases_of(state) == layout && std::ranges::max(layout.in_sync_at) <= kHighestKeptEpoch &&
-         std::max(layout.bound_over_ms, layout.armed_over_ms) <= kLongestLeaseOver.count();
+         std::max(layout.bound_over_ms, layout.armed_over_ms) <= kLongestLeaseOver.count() &&
+         layout.bound_fed_ms <= layout.bound_over_ms && layout.armed_fed_ms <= layout.armed_over_ms;
 }
 
 StateNotesLayout notes_of(const DurableState& state) {

@@ -141,7 +141,8 @@ struct StateLeasesLayout {
   std::uint32_t armed_over_ms;
   std::uint64_t bound_arbiter;
   std::uint64_t armed_arbiter;
-  std::uint64_t obeyed_instance;
+  std::uint32_t bound_fed_ms;
+  std::uint32_t armed_fed_ms;
   std::array<std::uint64_t, ccm::kMaxPools> in_sync_at;
   bool operator==(const StateLeasesLayout&) const = default;
 };

@@ -6,7 +6,7 @@
 // Terms
 //   bound       The owner's record says `leased`. It may run the pool only while it has a lease.
 //   armed       The partner's record says `armed` for the owner's epoch. It may take the pool when the lease expires.
-//   lease_over  lease + lease_stop + the watchdog's reset bound (ccm/wire/watchdog_layout.h). The owner publishes it.
+//   lease_over  lease + lease_grace + the watchdog's reset bound (ccm/wire/watchdog_layout.h). The owner publishes it.
 //
 // Invariant: when a node gets the permit `expired`, the owner has stopped the pool or has been reset.
 //
@@ -18,8 +18,8 @@
 //   P4. The partner reads that, finds the owner's decision on the same disks, and becomes armed.
 //   P5. An owner that cannot renew the lease asks the partner to cancel it. It stays bound until the partner publishes
 //       a status that has seen the request and is not armed, or until the partner is proven down.
-//   P6. A bound owner stops the pool when the lease ends. Its watchdog is not fed beyond `lease_stop` after that.
-//       After its own stall, it may use some of that time to try P2 again.
+//   P6. A bound owner stops the pool when the lease ends. Its watchdog is not fed beyond `lease_grace` after that.
+//       After its own stall, it may use some of the time for the stop to try P2 again.
 //
 // Proof
 //   1. The claimant is armed, so the owner became bound (P3, P4).
@@ -46,6 +46,7 @@
 
 #include "ccm/base/time.h"
 #include "ccm/wire/mailbox_disk.h"
+#include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {
 
@@ -65,6 +66,11 @@ inline constexpr Duration kFirstRenewal = std::chrono::seconds(1);
 // How often an owner renews its lease on the mailbox disks. The rest of the lease time absorbs a stall.
 constexpr Duration renewal_interval(Duration lease) {
   return std::min<Duration>(lease / 4, std::chrono::milliseconds(500));
+}
+
+// How long the watchdog is fed after a lease has ended. The rest of the stop runs while the watchdog counts down.
+constexpr Duration lease_grace(Duration lease_stop, Duration watchdog_timeout) {
+  return std::max(Duration{}, lease_stop - ccm::earliest_reset_of(watchdog_timeout));
 }
 
 constexpr Duration expiry_wait(std::chrono::milliseconds lease_over) { return lease_over + lease_over / kDrift; }

@@ -1,5 +1,6 @@
 #include "agent/core/arbiter/quorum_lease.h"
 
+#include <algorithm>
 #include "agent/core/arbiter/lease.h"
 
 namespace hapair::agent {
@@ -14,9 +15,10 @@ std::uint64_t never_zero(std::uint64_t bits) { return bits == 0 ? 1 : bits; }
 
 }  // namespace
 
-Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over) {
+Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over, std::chrono::milliseconds fed) {
   // Add the drift allowance, because this node times the wait and the owner times the lease.
-  return 2 * (slack + slack / kDrift) + expiry_wait(lease_over);
+  const Duration wait = slack + std::max<Duration>(lease_over, fed + slack);
+  return wait + wait / kDrift;
 }
 
 std::uint64_t quorum_digest(const std::string& what_decides) {

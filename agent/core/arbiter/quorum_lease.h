@@ -9,8 +9,8 @@
 //
 // Terms
 //   check  A QuorumCheck (agent/proof/corosync/ring_check.h). It proves that this node was in a ring whose token every
-//   member
-//          handled after `began`, and says whether that ring had quorum.
+//          member handled after `began`, and says whether that ring had quorum.
+//   fed    From the start of a renewal to the watchdog's deadline. No lease is longer, not even an inherited one.
 //   wait   A QuorumWait. It starts at time V, when the claim is durable and a check with quorum and without the owner
 //          completes. It is broken by a new ring, a loss of quorum, a reconnection to Corosync (each changes
 //          QuorumCheck::standing), or the owner's membership.
@@ -24,21 +24,20 @@
 //       stopped pool.
 //   P3. B becomes armed only after its own check shows A in its ring, and both have the same digest of the voting
 //       configuration.
-//   P4. B waits 2 x slack + expiry_wait(lease_over) from V. It gets the permit if a check that begins after that shows
-//       the wait unbroken.
+//   P4. B waits slack + max(lease_over, fed + slack) from V, and 1/kDrift more. It gets the permit if a check that
+//       begins after that shows the wait unbroken.
 //
 // Proof. Let R be B's ring. Suppose that a check that began after V + slack renews A's lease. Take the first such
 // check, in ring R'.
-//   1. The previous renewal began by V + slack, so this check completed before V + slack + lease (P1).
+//   1. The previous renewal began by V + slack, so this check completed before V + slack + fed (P1, P2).
 //   2. R' is not R, because A is not a member of R.
 //   3. No node is in both rings. It would have handled R's token before V, that of R' later, and R's again in B's last
 //      check, contrary to A1.
 //   4. So one of the rings needs the device's vote (A2), and B has had quorum from V to its last check.
 //   5. If the device gave its vote to R before V, A does not count an older vote after V + slack (A3).
-//   6. If it gave its vote to R' later, that was before V + slack + lease. B stops counting it `slack` after that,
+//   6. If it gave its vote to R' later, that was before V + slack + fed. B stops counting it `slack` after that,
 //      which is before its last check, so the wait is broken.
-//   7. So there is no such check. The lease ends by V + slack + lease, and the pool is stopped or A is reset by V +
-//      slack + lease_over.
+//   7. So there is no such check. The pool is stopped or A is reset by V + slack + lease_over.
 //
 // Not covered: the cases in lease.h, and a Corosync that breaks the assumptions, for example after `corosync-quorumtool
 // -v` or with a configuration that was changed on only one node.
@@ -72,8 +71,8 @@ struct QuorumWait {
   Instant newest;  // the start of the newest check that found the wait unbroken
 };
 
-// How long the wait lasts if the owner published `lease_over`.
-Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over);
+// How long the wait lasts if the owner published these times.
+Duration quorum_wait(Duration slack, std::chrono::milliseconds lease_over, std::chrono::milliseconds fed);
 
 // A digest of the voting configuration. It is never 0, and never matches any part of a mailbox digest (lease.h).
 std::uint64_t quorum_digest(const std::string& what_decides);

@@ -14,7 +14,7 @@ void LeaseAgreement::update(Instant now) {
   if (lease_.bound()) return review_promise(now);
   // An earlier write that is still under way could undo the promise on disk.
   if (may_offer(now) && store_.flushed() && (!lease_.covers_any() || (basis_.deadline() && basis_.guarded_since())))
-    store_.edit_pair().bound = {basis_.lease_over(), basis_.digest()};
+    store_.edit_pair().bound = basis_.terms();
 }
 
 void LeaseAgreement::follow_offer() {
@@ -28,13 +28,13 @@ void LeaseAgreement::follow_offer() {
     if (armed && !waits) store_.edit_pair().armed.reset();
     return;
   }
-  const LeaseTerms terms{theirs->lease_over, basis_.digest()};
+  const LeaseTerms terms{theirs->lease_over, theirs->lease.fed, basis_.digest()};
   const bool confirmed =
       view_.config.has_witness() ? lease_.fresh(view_.lifecycle.last_step()) : source_.partner_is_member();
   if (armed == terms || terms.over.count() == 0) return;
   if (theirs_.can_agree() && confirmed) {
     store_.edit_pair().armed = terms;
-  } else if (armed && (terms.over > armed->over || other_mailbox(armed->arbiter, theirs->mailbox))) {
+  } else if (armed && (!terms.within(*armed) || other_mailbox(armed->arbiter, theirs->mailbox))) {
     store_.edit_pair().armed.reset();
   }
 }
@@ -69,8 +69,8 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
       any_in(view_.pools, PoolState::acquiring, PoolState::starting, PoolState::serving))
     return LeaseCause::partner_leaving;
   if (theirs && other_mailbox(basis_.digest(), theirs->mailbox)) return LeaseCause::arbiter_changed;
-  if (terms &&
-      (other_mailbox(terms->arbiter, basis_.digest()) || (basis_.has_watchdog() && terms->over != basis_.lease_over())))
+  const bool other_times = terms && (terms->over != basis_.terms().over || terms->fed != basis_.terms().fed);
+  if ((terms && other_mailbox(terms->arbiter, basis_.digest())) || (basis_.has_watchdog() && other_times))
     return LeaseCause::terms_changed;
   if (!lease_.revoked() && now >= lease_.overdue_at()) return LeaseCause::not_renewed;
   return std::nullopt;
@@ -104,7 +104,8 @@ PublishedLease LeaseAgreement::published() const {
   return {.offered = bound && !withdrawn_ && store_.durable().pair.bound,
           .bound = bound,
           .armed = store_.may_be_armed(),
-          .wants_acknowledgment = unseen || lease_.awaits_acknowledgment()};
+          .wants_acknowledgment = unseen || lease_.awaits_acknowledgment(),
+          .fed = store_.wanted().pair.bound.value_or(LeaseTerms{}).fed};
 }
 
 // A node that has lost its record does not know what it has promised, so it waits until the partner disarms.

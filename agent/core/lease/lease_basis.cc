@@ -35,9 +35,16 @@ Duration LeaseBasis::duration() const {
   return config_.policy.lease.count() > 0 ? config_.policy.lease : kFallbackLease;
 }
 
+Duration LeaseBasis::grace() const { return lease_grace(config_.policy.lease_stop, config_.policy.watchdog_timeout); }
+
+LeaseTerms LeaseBasis::terms() const {
+  const auto fed = std::chrono::ceil<std::chrono::milliseconds>(duration() + grace());
+  return {.over = lease_over(), .fed = std::min(fed, lease_over()), .arbiter = digest()};
+}
+
 std::chrono::milliseconds LeaseBasis::lease_over() const {
   if (!enabled_ || !preconditions_.watchdog) return {};
-  return std::chrono::ceil<std::chrono::milliseconds>(duration() + config_.policy.lease_stop + preconditions_.bound);
+  return std::chrono::ceil<std::chrono::milliseconds>(duration() + grace() + preconditions_.bound);
 }
 
 bool LeaseBasis::keeps_promise(PoolIndex pool) const {

@@ -28,6 +28,9 @@ class LeaseBasis {
   // True if the configured arbiter grants leases.
   [[nodiscard]] bool enabled() const { return enabled_; }
   [[nodiscard]] Duration duration() const;
+  // How long the watchdog is fed after the lease's end.
+  [[nodiscard]] Duration grace() const;
+  [[nodiscard]] LeaseTerms terms() const;
   // The longest time from a committed claim until this node has stopped the pool or was reset; zero without leases.
   [[nodiscard]] std::chrono::milliseconds lease_over() const;
   // Identifies the arbiter; zero while it is unknown.

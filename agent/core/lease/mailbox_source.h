@@ -1,46 +1,31 @@
-// Leases on the mailbox disks: ballots commit an ownership or a claim, and reads renew the owner's lease. The safety
-// argument is in agent/core/arbiter/lease.h.
+// Runs the ballots on the mailbox disks: for the node leases, for the witness, and for an older partner's leases.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "agent/core/arbiter/lease.h"
-#include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/lease/lease_basis.h"
 #include "agent/core/lease/lease_source.h"
 #include "agent/core/lease/node_slot.h"
 #include "agent/core/lease/partner_leases.h"
+#include "agent/core/lease/pool_slot.h"
 #include "agent/core/lease/witness_ballots.h"
-#include "agent/core/messages/lease_messages.h"
-#include "agent/core/messages/outbox.h"
-#include "agent/core/model/engine_events.h"
-#include "agent/core/model/model.h"
-#include "agent/core/model/transitions.h"
-#include "agent/core/model/wakeup.h"
-#include "agent/core/ownership/ownership_store.h"
-#include "agent/core/ownership/permit.h"
-#include "agent/core/partner/copy_leases.h"
-#include "agent/core/partner/partner_tracker.h"
-#include "agent/core/pool/pool_machine.h"
-#include "ccm/base/time.h"
+#include "agent/core/older/ownership_ballots.h"
+#include "agent/core/pair/pair_state.h"
 
 namespace hapair::agent {
 
 class MailboxSource final : public LeaseSource {
  public:
-  MailboxSource(const EngineConfig& config, Outbox& out, const OwnershipStore& store, const PartnerTracker& partner,
-                const Pools& pools, const LeaseBasis& basis, const PartnerLeases& partner_leases,
-                CopyLeases& copy_leases, WitnessBallots& witness, NodeSlot& node_slot);
+  MailboxSource(PairState& state, const LeaseBasis& basis, const PartnerLeases& theirs, WitnessBallots& witness,
+                NodeSlot& node_slot)
+      : state_(state), basis_(basis), theirs_(theirs), witness_(witness), node_slot_(node_slot) {}
 
-  std::vector<Check> on_disks_read(Instant now, const OwnershipSeen& event) override;
   void on_ballot_done(Instant now, const BallotDone& event) override;
   void on_transition(Instant now, PoolIndex pool, const Transition& row) override;
   void on_partner_restart() override;
   void update(Instant now, PoolIndex pool) override;
-  void check_soon(Instant now, PoolIndex pool) override { slots_[pool].read_at = now; }
   bool poll_pool(Instant now, PoolIndex pool, bool claim_holds) override;
   bool poll_node(Instant now) override {
     node_slot_.poll(now);
@@ -48,69 +33,51 @@ class MailboxSource final : public LeaseSource {
   }
   void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const override;
 
-  [[nodiscard]] bool tracks(PoolIndex pool) const override { return slots_[pool].own.has_value(); }
-  [[nodiscard]] Instant checked_at(PoolIndex pool) const override { return slots_[pool].checked_at; }
-  [[nodiscard]] bool loss_logged(PoolIndex pool) const override { return slots_[pool].loss_logged; }
-  [[nodiscard]] bool allows_renewal(PoolIndex pool) const override { return renews_lease(slots_[pool].shows); }
-  [[nodiscard]] bool partner_claimed(PoolIndex pool) const override;
   [[nodiscard]] Duration takeover_wait() const override { return expiry_wait(basis_.lease_over()); }
   [[nodiscard]] msg::LeaseProblem renewal_problem(Instant now, PoolIndex pool) const override;
   [[nodiscard]] std::optional<msg::LeaseProblem> agreement_problem() const override;
-  [[nodiscard]] const std::optional<ccm::OwnershipDecision>& own_decision(PoolIndex pool) const override {
-    return slots_[pool].own;
-  }
-
-  [[nodiscard]] bool confirms_owner(PoolIndex pool) const override;
   [[nodiscard]] bool claim_committed(PoolIndex pool) const override {
-    return slots_[pool].claim || node_slot_.expiry_at(pool);
+    return older_.of(pool).claim || node_slot_.expiry_at(pool);
   }
   [[nodiscard]] std::optional<Instant> expiry_at(PoolIndex pool) const override;
-  [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override;
   [[nodiscard]] std::optional<LeaseExpiry> node_expiry(Instant now, PoolIndex pool) const override {
     return node_slot_.expiry(now, pool);
   }
 
+  // Only for an older partner:
+
+  std::vector<Check> on_disks_read(Instant now, const OwnershipSeen& event) override {
+    return older_.on_disks_read(now, event);
+  }
+  void check_soon(Instant now, PoolIndex pool) override { older_.read_soon(now, pool); }
+  [[nodiscard]] bool tracks(PoolIndex pool) const override { return older_.of(pool).own.has_value(); }
+  [[nodiscard]] Instant checked_at(PoolIndex pool) const override { return older_.of(pool).checked_at; }
+  [[nodiscard]] bool loss_logged(PoolIndex pool) const override { return slots_[pool].loss_logged; }
+  [[nodiscard]] bool allows_renewal(PoolIndex pool) const override { return renews_lease(older_.of(pool).shows); }
+  [[nodiscard]] bool partner_claimed(PoolIndex pool) const override { return older_.partner_claimed(pool); }
+  [[nodiscard]] const std::optional<ccm::OwnershipDecision>& own_decision(PoolIndex pool) const override {
+    return older_.of(pool).own;
+  }
+  [[nodiscard]] bool confirms_owner(PoolIndex pool) const override { return older_.confirms_owner(pool); }
+  [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override {
+    return older_.expiry_permit(now, pool);
+  }
+
  private:
-  enum class Ballot : std::uint8_t { none, learn, own, claim, witness };
-  struct Slot {
-    Ballot running = Ballot::none;
-    Instant began_at;   // of the newest ballot
-    Instant ballot_at;  // the earliest start of the next ballot
-    std::optional<ccm::OwnershipDecision> newest;
-    std::optional<ccm::OwnershipValue> vote;  // in the instance after `newest`
-    bool current = false;                     // `newest` was learned in the pool's current state
-    std::optional<ccm::OwnershipDecision> own;
-    Instant checked_at;
-    Instant read_at;
-    ClaimObservation shows = ClaimObservation::none;
-    bool loss_logged = false;
-    std::optional<ccm::OwnershipDecision> claim;
-    Instant claim_committed_at;
-  };
-
-  void begin_ballot(Instant now, PoolIndex pool, Ballot ballot);
-  void take_ownership(Instant now, PoolIndex pool);
-  void take_claim(Instant now, PoolIndex pool);
+  void begin_ballot(Instant now, PoolIndex pool, PoolBallot ballot);
   void log_loss(Instant now, PoolIndex pool, std::optional<BallotOutcome::Kind> ballot);
-  [[nodiscard]] bool runs(PoolIndex pool) const;
-  // The epoch at which the partner is known to own the pool.
-  [[nodiscard]] std::optional<Epoch> partner_epoch(PoolIndex pool) const;
-  [[nodiscard]] Ballot next_ballot(PoolIndex pool, bool claim_holds) const;
-  [[nodiscard]] Ballot next_witness_ballot(PoolIndex pool) const;
+  [[nodiscard]] PoolBallot next_ballot(PoolIndex pool, bool claim_holds) const;
+  [[nodiscard]] PoolBallot next_witness_ballot(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> reread_at(PoolIndex pool) const;
-  [[nodiscard]] Instant ballot_at(PoolIndex pool, Ballot ballot) const;
+  [[nodiscard]] Instant ballot_at(PoolIndex pool, PoolBallot ballot) const;
 
-  const EngineConfig& config_;
-  Outbox& out_;
-  const OwnershipStore& store_;
-  const PartnerTracker& partner_;
-  const Pools& pools_;
+  PairState& state_;
   const LeaseBasis& basis_;
-  const PartnerLeases& partner_leases_;
-  CopyLeases& copy_leases_;
+  const PartnerLeases& theirs_;
   WitnessBallots& witness_;
   NodeSlot& node_slot_;
-  std::vector<Slot> slots_ = std::vector<Slot>(pools_.size());
+  std::vector<PoolSlot> slots_ = std::vector<PoolSlot>(state_.pools.size());
+  OwnershipBallots older_{state_, basis_, theirs_, slots_};
 };
 
 }  // namespace hapair::agent

@@ -14,11 +14,12 @@ bool NodeLease::binds(PoolIndex pool) const {
 // A restarted hapaird inherits the lease that the watchdog's deadline stands for.
 Instant NodeLease::until() const {
   const std::optional<Instant> inherited = basis_.inherited_deadline();
-  return until_ ? *until_ : inherited ? *inherited - view_.config.policy.lease_stop : Instant();
+  return until_ ? *until_ : inherited ? *inherited - basis_.grace() : Instant();
 }
 
 void NodeLease::on_check(Instant now, Instant began) {
   const bool lapsed = now >= until();
+  obeyed_.reset();
   if ((bound() && !same_mailbox(store_.wanted().pair.bound->arbiter, basis_.digest())) || !renew(now, began)) return;
   // Without a stored claim, nothing shows whether the partner has taken a pool during the lapse.
   if (lapsed && !stores_claims() && bound() && !waived()) partner_.proof().on_return(now);
@@ -28,15 +29,28 @@ void NodeLease::on_check(Instant now, Instant began) {
   was_waived_ = false;
 }
 
+// The partner may have taken a pool, unseen by this node, before it lost power. Its record must not win.
+void NodeLease::on_power_off(Instant now, Instant began) {
+  if (stores_claims() && now >= until() - basis_.duration() + basis_.lease_over()) {
+    for (PoolIndex i = 0; i < entries_.size() && !epochs_raised_; ++i) {
+      if (binds(i) && possesses(i))
+        store_.edit(i).epoch = Epoch(view_.ownership.known_epoch(i).value() + kClaimReach + 1);
+    }
+    epochs_raised_ = true;
+    if (!store_.flushed()) return;
+  }
+  renew(now, began);
+}
+
 bool NodeLease::renew(Instant now, Instant began) {
-  const bool keeps_time =
-      !bound() || (basis_.has_watchdog() && basis_.lease_over() <= store_.wanted().pair.bound->over);
+  const bool keeps_time = !bound() || (basis_.has_watchdog() && basis_.terms().within(*store_.wanted().pair.bound));
   if (revoked() || !keeps_time) return false;
   if (!stores_claims() && bound() && !waived() && now >= until()) {
     if (!has_given_up_all()) return false;
     begin_again(now);
   }
   until_ = std::max(until_, std::optional(began + basis_.duration()));
+  epochs_raised_ = false;
   return true;
 }
 
@@ -47,7 +61,7 @@ void NodeLease::begin_again(Instant now) {
 }
 
 void NodeLease::on_partners_claim(Instant now, std::uint64_t instance) {
-  if (instance == store_.wanted().pair.obeyed_instance || std::exchange(revoked_by_, instance) || !bound()) return;
+  if (instance == obeyed_ || std::exchange(revoked_by_, instance) || !bound()) return;
   partner_.on_overruled(now);
   // A frozen pool may be unable to stop, so the watchdog guards it again.
   if (!covers_any()) until_ = now;
@@ -64,7 +78,7 @@ void NodeLease::follow_revocation(Instant now) {
     if (!view_.pools[i].held_here()) store_.give_up(i);
   }
   if (!revoked() || !has_given_up_all()) return;
-  store_.edit_pair().obeyed_instance = *std::exchange(revoked_by_, std::nullopt);
+  obeyed_ = std::exchange(revoked_by_, std::nullopt);
   if (!bound()) return;
   partner_.on_overruled(now);
   until_ = Instant();
@@ -150,7 +164,7 @@ bool NodeLease::covers_any() const { return std::ranges::any_of(entries_, &Entry
 
 std::optional<Instant> NodeLease::watchdog_deadline() const {
   if (!covers_any()) return std::nullopt;
-  return until_ ? std::optional(*until_ + view_.config.policy.lease_stop) : basis_.inherited_deadline();
+  return until_ ? std::optional(*until_ + basis_.grace()) : basis_.inherited_deadline();
 }
 
 void NodeLease::add_wakeups(Wakeup& wakeup) const {

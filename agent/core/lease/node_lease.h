@@ -1,22 +1,22 @@
 // This node's lease, which covers all of its pools. Nodes of 0.5.0 and later use it. The leases of single ownerships
-// (lease_manager.h) remain for older partners. tests/model/node_lease.pml checks the argument.
+// (agent/core/older) remain for older partners. tests/model/node_lease.pml checks the argument.
 //
 // Terms
 //   bound    This node has promised to run pools only under its lease. The partner is then *armed*
 //            (lease_agreement.h). Both last across boots.
-//   covered  A pool that may be in use here. The watchdog is fed only up to `lease_stop` after the lease's end.
+//   covered  A pool that may be in use here. The watchdog is fed only up to `lease_grace` after the lease's end.
 //   revoked  The partner has committed a claim on the node slot of the mailbox disks (node_slot.h). With Corosync,
 //            which stores no claim, every lapse counts as a revocation.
 //
-// Invariant: once the partner has waited for `lease_over` after a revocation, this node runs no pool until it has got a
-// new permit.
+// Invariant: after a revocation, and `lease_over` after the last renewal began, this node runs no pool until it has got
+// a new permit.
 //
 // Rules
-//   L1. A check of the arbiter that shows no revocation renews the lease for `lease` from the start of the check.
-//   L2. A bound node starts a pool only under a valid lease, and after the watchdog has a deadline.
-//   L3. When the lease ends, it stops its pools, or the watchdog resets it.
-//   L4. After a revocation it gives up every pool and its stored proof. Only then does it renew the lease.
-//   L5. A release or a consent then counts only if the partner has seen this node's status since. The partner has
+//   L1. A check of the arbiter that shows nothing against this node renews the lease for `lease` from the start of the
+//   check. L2. A bound node starts a pool only under a valid lease, and after the watchdog has a deadline. L3. When the
+//   lease ends, it stops its pools, or the watchdog resets it. L4. After a revocation it gives up every pool and its
+//   stored proof. Only then does it renew the lease. L5. A release or a consent then counts only if the partner has
+//   seen this node's status since. The partner has
 //       dropped its own proof by then.
 //
 // Exceptions
@@ -48,8 +48,8 @@ class NodeLease {
 
   // A check of the arbiter that began at `began` has found nothing against this node.
   void on_check(Instant now, Instant began);
-  void on_power_off(Instant now, Instant began) { renew(now, began); }
-  // The newest decision on the node slot is the partner's.
+  void on_power_off(Instant now, Instant began);
+  // The newest decision on the node slot is the partner's revocation.
   void on_partners_claim(Instant now, std::uint64_t instance);
   // Called before the pools are reconciled. Carries out L4.
   void follow_revocation(Instant now);
@@ -63,6 +63,8 @@ class NodeLease {
   [[nodiscard]] bool waived() const { return partner_.proof().get() && partner_.proof().get()->waives_lease; }
   [[nodiscard]] bool binds(PoolIndex pool) const;
   [[nodiscard]] bool revoked() const { return revoked_by_.has_value(); }
+  // L4 is complete for that revocation, also on disk.
+  [[nodiscard]] bool has_obeyed(std::uint64_t instance) const { return obeyed_ == instance && store_.flushed(); }
   // The arbiter has renewed the lease in this run, and at least half of it is left.
   [[nodiscard]] bool fresh(Instant now) const { return checked_at_ && now < *checked_at_ + basis_.duration() / 2; }
   // When the checks count as failed. A start or a revocation gives them a new chance.
@@ -112,10 +114,12 @@ class NodeLease {
   std::optional<Instant> checked_at_;  // the start of the arbiter's newest renewal
   std::optional<Instant> missed_;      // when the last renewal that became overdue was due
   std::optional<std::uint64_t> revoked_by_;
+  std::optional<std::uint64_t> obeyed_;
   Instant steady_since_;
   Instant began_at_;
   std::uint64_t began_serial_ = 1;
   bool was_waived_ = false;
+  bool epochs_raised_ = false;  // since the last renewal
 };
 
 }  // namespace hapair::agent

@@ -19,24 +19,33 @@ void NodeSlot::on_ballot_done(Instant now, const BallotOutcome& outcome) {
     return;
   }
   newest_ = outcome;
-  if (outcome.decided.value.owner == ccm::other(view_.config.own_side())) {
+  follow_series(now, outcome.decided);
+  const bool revocation = kind_of(outcome.decided.value) == SlotDecision::revocation;
+  if (revocation && blocks(outcome.decided.value)) {
     committed_.reset();
     lease_.on_partners_claim(now, outcome.decided.instance);
-  } else if (purpose == Ballot::claim && outcome.kind == Kind::decided) {
+  } else if (revocation && purpose == Ballot::claim && outcome.kind == Kind::decided) {
     take_claim(now);
   }
   // The outcome of a proposal may rest on an earlier read.
   if (purpose != Ballot::read) {
     newest_.reset();
     due_ = now;
-  } else if (!partner_has_voted()) {
+  } else if (!blocks(outcome.decided.value) && !vote_blocks()) {
     lease_.on_check(now, began_at_);
   }
   if (lease_.fresh(now) && std::exchange(outage_logged_, false)) out_.log(now, 0, msg::MailboxBack{});
 }
 
+void NodeSlot::follow_series(Instant now, const ccm::OwnershipDecision& decided) {
+  if (decided.value.owner != view_.config.own_side() || kind_of(decided.value) == SlotDecision::answer)
+    return series_.reset();
+  const bool unbroken = series_ && decided.instance <= series_->instance + 1;
+  series_ = {.since = unbroken ? series_->since : now, .instance = decided.instance};
+}
+
 void NodeSlot::take_claim(Instant now) {
-  committed_ = {.began = began_at_, .at = now};
+  committed_ = {.began = began_at_, .at = now, .series_since = series_ ? series_->since : now};
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (const auto at = expiry_at(i))
       out_.log(now, i, view_.pools[i].decision(), msg::ClaimCommitted{view_.store.durable(i).claim, *at - now});
@@ -51,8 +60,7 @@ void NodeSlot::log_outage(Instant now, std::optional<BallotOutcome::Kind> kind) 
 // A committed claim stops even an owner that was only briefly silent. So it waits for the silence timeout, also after
 // an outage that may have hidden both the disks and the partner.
 std::optional<Instant> NodeSlot::claim_at() const {
-  const bool obeyed = view_.store.durable().pair.obeyed_instance == view_.store.wanted().pair.obeyed_instance;
-  if (committed_ || !theirs_.node_armed() || lease_.revoked() || !obeyed) return std::nullopt;
+  if (committed_ || !theirs_.node_armed() || lease_.revoked()) return std::nullopt;
   const PartnerTracker& partner = view_.partner;
   std::optional<Instant> earliest;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -70,30 +78,53 @@ std::optional<Instant> NodeSlot::claim_at() const {
   return earliest;
 }
 
+std::optional<Proposal> NodeSlot::next_proposal(Instant now) const {
+  if (!newest_) return std::nullopt;
+  const ccm::OwnershipDecision& decided = newest_->decided;
+  const auto own = [&](SlotDecision kind) {
+    return Proposal{epoch_for(kind, decided.instance + 1), view_.config.own_side(), decided.instance};
+  };
+  if (vote_blocks()) {
+    // The vote may have been decided. Until it is, the lease cannot be renewed.
+    const bool completes = kind_of(*newest_->vote) == SlotDecision::challenge || !lease_.bound() ||
+                           now >= lease_.overdue_at() + basis_.duration() / 2;
+    if (!completes) return std::nullopt;
+    return Proposal{newest_->vote->epoch, newest_->vote->owner, decided.instance};
+  }
+  if (blocks(decided.value)) {
+    const bool answers = kind_of(decided.value) == SlotDecision::challenge || lease_.has_obeyed(decided.instance);
+    return answers ? std::optional(own(SlotDecision::answer)) : std::nullopt;
+  }
+  const std::optional<Instant> at = claim_at();
+  if (!at || !lease_.fresh(now)) return std::nullopt;
+  if (now >= *at) return own(SlotDecision::revocation);
+  const bool stands = decided.value.owner == view_.config.own_side() && kind_of(decided.value) != SlotDecision::answer;
+  if (stands || challenged_ || view_.partner.responds()) return std::nullopt;
+  return own(SlotDecision::challenge);
+}
+
 void NodeSlot::poll(Instant now) {
   bool awaited = false;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) awaited |= expiry_at(i).has_value();
   if (!awaited) committed_.reset();
+  if (claims_ == 0) {
+    series_.reset();
+    challenged_ = false;
+  }
   if (!active()) return;
   if (running_ != Ballot::none) {
     if (now >= lease_.overdue_at()) log_outage(now, std::nullopt);
     return;
   }
-  RunBallot run{.pool = view_.config.node_slot()};
-  const ccm::PairSide own = view_.config.own_side();
-  if (newest_ && partner_has_voted() && (!lease_.bound() || now >= lease_.overdue_at() + basis_.duration() / 2)) {
-    // The vote may have been decided. Until it is, the lease cannot be renewed.
-    running_ = Ballot::completion;
-    run.proposal = {.epoch = newest_->vote->epoch, .owner = ccm::other(own), .rests_on = newest_->decided.instance};
-  } else if (const auto at = claim_at(); at && now >= *at && newest_ && !partner_has_voted() && lease_.fresh(now)) {
-    running_ = Ballot::claim;
-    const Epoch known = std::max(newest_->decided.value.epoch, newest_->vote ? newest_->vote->epoch : Epoch());
-    run.proposal = {.epoch = known.next(), .owner = own, .rests_on = newest_->decided.instance};
-  } else if (now >= due_) {
-    running_ = Ballot::read;
-  } else {
-    return;
-  }
+  const RunBallot run{.pool = view_.config.node_slot(), .proposal = next_proposal(now)};
+  if (!run.proposal && now < due_) return;
+  const auto proposes = [&](SlotDecision kind) {
+    const std::optional<Proposal>& proposal = run.proposal;
+    return proposal && proposal->owner == view_.config.own_side() &&
+           kind_of({proposal->epoch, proposal->owner}) == kind;
+  };
+  running_ = proposes(SlotDecision::revocation) ? Ballot::claim : run.proposal ? Ballot::other : Ballot::read;
+  challenged_ |= proposes(SlotDecision::challenge);
   began_at_ = now;
   due_ = now + renewal_interval(basis_.duration());
   out_.send(run);
@@ -105,7 +136,7 @@ std::optional<Instant> NodeSlot::expiry_at(PoolIndex pool) const {
   if (!committed_ || !machine.in(PoolState::fencing) || !theirs_.node_armed()) return std::nullopt;
   if (machine.claim().written_at > committed_->began && view_.partner.heard_at() >= committed_->began)
     return std::nullopt;
-  return committed_->at + expiry_wait(theirs_.lease_over(pool));
+  return std::max(committed_->at, committed_->series_since + expiry_wait(theirs_.terms(pool).over));
 }
 
 std::optional<LeaseExpiry> NodeSlot::expiry(Instant now, PoolIndex pool) const {

@@ -1,8 +1,19 @@
-// The node slot of the mailbox disks. A decision for a node revokes its partner's lease (node_lease.h). Reading the
-// slot renews this node's lease.
+// The node slot of the mailbox disks. Reading it renews this node's lease (node_lease.h), and a decision on it ends the
+// partner's. slot_decision.h has the kinds of decision.
 //
-// Every read that begins after a decision shows it, or a vote for it (ownership_ballot.h). A node proposes only on the
-// newest decision, and after it has obeyed that, so no revocation is skipped.
+// A challenge is harmless, so a node commits one as soon as its partner is silent. The partner's lease then runs out
+// during the silence timeout, instead of after it.
+//
+// Rules
+//   S1. A read renews the lease unless the newest decision, or a vote after it, is a challenge or revocation of the
+//       partner. A node answers those, a revocation only after it has obeyed it.
+//   S2. A node proposes only on the newest decision. It never follows its own revocation with a challenge, so the
+//       partner cannot miss a revocation.
+//   S3. After its revocation is decided, a node counts the partner's lease from when it learned of the first decision
+//       in its unbroken series of challenges and revocations.
+//
+// Proof. Every read that begins after a decision shows it, a vote for it, or a later one (ownership_ballot.h). The
+// series has consecutive instances, so there is no answer in it. By S1, the last renewal began before the series.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +21,7 @@
 
 #include "agent/core/lease/node_lease.h"
 #include "agent/core/lease/partner_leases.h"
+#include "agent/core/lease/slot_decision.h"
 
 namespace hapair::agent {
 
@@ -29,19 +41,27 @@ class NodeSlot {
   [[nodiscard]] std::optional<LeaseExpiry> expiry(Instant now, PoolIndex pool) const;
 
  private:
-  enum class Ballot : std::uint8_t { none, read, claim, completion };
+  enum class Ballot : std::uint8_t { none, read, claim, other };
+  struct Series {
+    Instant since;
+    std::uint64_t instance = 0;  // of its newest decision
+  };
   struct Committed {
     Instant began;
     Instant at;
+    Instant series_since;
   };
 
+  void follow_series(Instant now, const ccm::OwnershipDecision& decided);
   void take_claim(Instant now);
   void log_outage(Instant now, std::optional<BallotOutcome::Kind> kind);
   [[nodiscard]] bool active() const { return view_.config.has_witness() && (lease_.in_use() || lease_.bound()); }
   [[nodiscard]] std::optional<Instant> claim_at() const;
-  [[nodiscard]] bool partner_has_voted() const {
-    return newest_->vote && newest_->vote->owner != view_.config.own_side();
+  [[nodiscard]] std::optional<Proposal> next_proposal(Instant now) const;
+  [[nodiscard]] bool blocks(const ccm::OwnershipValue& value) const {
+    return value.owner == ccm::other(view_.config.own_side()) && kind_of(value) != SlotDecision::answer;
   }
+  [[nodiscard]] bool vote_blocks() const { return newest_->vote && blocks(*newest_->vote); }
 
   const PairState& view_;
   Outbox& out_;
@@ -52,8 +72,10 @@ class NodeSlot {
   Instant began_at_;
   Instant due_;
   std::optional<BallotOutcome> newest_;  // empty unless the last ballot has shown what is decided
+  std::optional<Series> series_;
   std::optional<Committed> committed_;
   std::uint32_t claims_ = 0;  // a bit for each pool whose claim holds
+  bool challenged_ = false;   // once for each silence, because the answer delays a renewal
   bool outage_logged_ = false;
 };
 

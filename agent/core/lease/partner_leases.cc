@@ -35,7 +35,7 @@ bool PartnerLeases::may_arm(PoolIndex pool) const {
 bool PartnerLeases::node_armed() const {
   const std::optional<LeaseTerms>& terms = store_.durable().pair.armed;
   const std::optional<LeaseTerms>& wanted = store_.wanted().pair.armed;
-  return terms && wanted && terms->over >= wanted->over && same_mailbox(basis_.digest(), terms->arbiter);
+  return terms && wanted && wanted->within(*terms) && same_mailbox(basis_.digest(), terms->arbiter);
 }
 
 bool PartnerLeases::pool_armed(PoolIndex pool) const {

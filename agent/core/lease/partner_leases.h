@@ -42,8 +42,11 @@ class PartnerLeases {
   [[nodiscard]] bool node_armed() const;
   // An older partner serves the pool under a lease.
   [[nodiscard]] bool pool_armed(PoolIndex pool) const;
-  [[nodiscard]] std::chrono::milliseconds lease_over(PoolIndex pool) const {
-    return node_armed() ? store_.durable().pair.armed->over : store_.durable(pool).lease_over;
+  // An older partner does not say how its time is divided.
+  [[nodiscard]] LeaseTerms terms(PoolIndex pool) const {
+    const PoolDurable& record = store_.durable(pool);
+    return node_armed() ? *store_.durable().pair.armed
+                        : LeaseTerms{record.lease_over, record.lease_over, record.mailbox};
   }
 
  private:

@@ -17,6 +17,8 @@ constexpr Duration kLongestBusyInterval = std::chrono::seconds(1);
 // Check even while nothing needs quorum, so that its loss is reported early.
 constexpr Duration kIdleInterval = std::chrono::seconds(5);
 
+Duration wait_for(Duration slack, const LeaseTerms& terms) { return quorum_wait(slack, terms.over, terms.fed); }
+
 }  // namespace
 
 QuorumSource::QuorumSource(const EngineConfig& config, Outbox& out, const Lifecycle& lifecycle,
@@ -63,7 +65,7 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck&
       .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
-           msg::QuorumWaitStarted{check.ring, quorum_wait(check.slack, partner_leases_.lease_over(pool))});
+           msg::QuorumWaitStarted{check.ring, wait_for(check.slack, partner_leases_.terms(pool))});
 }
 
 void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transition& row) {
@@ -172,7 +174,9 @@ std::optional<msg::LeaseProblem> QuorumSource::agreement_problem() const {
 }
 
 Duration QuorumSource::takeover_wait() const {
-  return quorum_wait(newest_ ? newest_->slack : Duration{}, basis_.lease_over());
+  LeaseTerms terms = basis_.terms();
+  if (!store_.wanted().pair.same_rules) terms.fed = terms.over;
+  return wait_for(newest_ ? newest_->slack : Duration{}, terms);
 }
 
 bool QuorumSource::can_wait(PoolIndex pool) const {
@@ -189,7 +193,7 @@ std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
 std::optional<Instant> QuorumSource::expiry_at(PoolIndex pool) const {
   const auto& wait = entries_[pool].wait;
   if (!wait || !can_wait(pool)) return std::nullopt;
-  return wait->since + quorum_wait(wait->slack, partner_leases_.lease_over(pool));
+  return wait->since + wait_for(wait->slack, partner_leases_.terms(pool));
 }
 
 std::optional<TakeoverPermit> QuorumSource::expiry_permit(Instant now, PoolIndex pool) const {

@@ -92,8 +92,9 @@ struct EnginePolicy {
   bool asks_for_fences = false;
   LeaseArbiter lease_arbiter = LeaseArbiter::none;
   // The following settings apply only with a lease arbiter.
-  Duration lease{};            // how long a check of the mailbox disks or Corosync lets a pool run
-  Duration lease_stop{};       // the time allowed for the stop after that, before the watchdog resets this node
+  Duration lease{};             // how long a check of the mailbox disks or Corosync lets a pool run
+  Duration lease_stop{};        // the time allowed for the stop after that, before the watchdog resets this node
+  Duration watchdog_timeout{};  // as configured
   Duration silence{};          // without proof, nothing destructive starts before the partner has been silent this long
   Duration fence_delay{};      // the configured delay before the first device that works in a split
   Duration fence_acting{};     // FenceTiming::acting, as long as no device has been measured

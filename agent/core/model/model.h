@@ -151,8 +151,11 @@ inline constexpr std::uint16_t kUsageDiffers = 0xffff;
 inline constexpr std::size_t kFencesKept = 16;
 // A node's promise to run pools only under its lease (agent/core/lease/node_lease.h).
 struct LeaseTerms {
-  std::chrono::milliseconds over{};  // from a decided claim until the lease has expired
+  std::chrono::milliseconds over{};  // from the start of a renewal until the pools have stopped, or the node is reset
+  std::chrono::milliseconds fed{};   // the part of that in which the watchdog is fed
   std::uint64_t arbiter = 0;         // mailbox_digest() or quorum_digest()
+  // A wait for `other` is long enough for these times.
+  [[nodiscard]] bool within(const LeaseTerms& other) const { return over <= other.over && fed <= other.fed; }
   bool operator==(const LeaseTerms&) const = default;
 };
 // What a node that boots alone must know about its partner.
@@ -161,7 +164,6 @@ struct PairRecord {
   bool signs_tested = false;          // both nodes' signs of life on the reserved disks have worked
   std::optional<LeaseTerms> bound{};  // this node's promise
   std::optional<LeaseTerms> armed{};  // the partner's promise
-  std::uint64_t obeyed_instance = 0;  // the newest decision on the node slot that this node has acted on
   bool operator==(const PairRecord&) const = default;
 };
 struct DurableState {

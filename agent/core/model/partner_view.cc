@@ -104,12 +104,14 @@ void read_pool_fields(const ccm::AgentBlockLayout& block, std::size_t entry, Par
   pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
 
-PublishedLease read_lease(std::uint16_t flags) {
+PublishedLease read_lease(const StatusExtensionLayout& layout) {
   using Layout = StatusExtensionLayout;
+  const std::uint16_t flags = layout.flags;
   return {.offered = (flags & Layout::kLeaseOffered) != 0,
           .bound = (flags & Layout::kLeaseBound) != 0,
           .armed = (flags & Layout::kLeaseArmed) != 0,
-          .wants_acknowledgment = (flags & Layout::kWantsAcknowledgment) != 0};
+          .wants_acknowledgment = (flags & Layout::kWantsAcknowledgment) != 0,
+          .fed = std::chrono::milliseconds(layout.lease_fed_ms)};
 }
 
 void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) {
@@ -233,7 +235,8 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   if (view.extended) read_node_fields(block, view);
   const auto more = std::bit_cast<StatusExtensionLayout>(extension);
   view.has_extension = more.version != 0;
-  if (view.has_extension) view.lease = read_lease(more.flags);
+  if (view.has_extension) view.lease = read_lease(more);
+  if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     auto entry = read_entry(block.pools[i], view.replicates);
@@ -306,6 +309,7 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   using Layout = StatusExtensionLayout;
   Layout layout{};
   layout.version = kExtensionVersion;
+  layout.lease_fed_ms = static_cast<std::uint32_t>(view.lease.fed.count());
   if (view.lease.offered) layout.flags |= Layout::kLeaseOffered;
   if (view.lease.bound) layout.flags |= Layout::kLeaseBound;
   if (view.lease.armed) layout.flags |= Layout::kLeaseArmed;

@@ -49,6 +49,7 @@ struct PublishedLease {
   bool bound = false;    // without `offered`: it asks the reader to cancel the lease
   bool armed = false;    // it relies on the reader's lease
   bool wants_acknowledgment = false;
+  std::chrono::milliseconds fed{};  // LeaseTerms::fed
   bool operator==(const PublishedLease&) const = default;
 };
 

@@ -29,7 +29,8 @@ struct StatusExtensionLayout {
 
   std::uint16_t version;  // 0: there is no extension
   std::uint16_t flags;
-  std::array<std::uint8_t, 252> zero;
+  std::uint32_t lease_fed_ms;  // LeaseTerms::fed
+  std::array<std::uint8_t, 248> zero;
   std::array<PoolExtensionLayout, ccm::kMaxPools> pools;  // in the order of the block's entries
 };
 static_assert(sizeof(StatusExtensionLayout) == sizeof(ccm::AgentExtensionLayout));

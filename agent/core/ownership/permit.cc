@@ -111,7 +111,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& dur
 std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& durable, const NodeName& partner,
                                                           const QuorumWait& quorum_waited) {
   const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
-  const Duration wait = quorum_wait(quorum_waited.slack, durable.lease_over);
+  const Duration wait = quorum_wait(quorum_waited.slack, durable.lease_over, durable.lease_over);
   if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) ||
       quorum_waited.newest - quorum_waited.since < wait) {
     return std::nullopt;

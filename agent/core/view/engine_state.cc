@@ -22,8 +22,7 @@ std::unique_ptr<LeaseSource> make_lease_source(PairState& s, const LeaseBasis& b
                                                WitnessBallots& witness, NodeSlot& node_slot) {
   switch (s.config.policy.lease_arbiter) {
     case LeaseArbiter::mailbox:
-      return std::make_unique<MailboxSource>(s.config, s.out, s.store, s.partner, s.pools, basis, theirs, s.copy_leases,
-                                             witness, node_slot);
+      return std::make_unique<MailboxSource>(s, basis, theirs, witness, node_slot);
     case LeaseArbiter::quorum:
       return std::make_unique<QuorumSource>(s.config, s.out, s.lifecycle, s.store, s.partner, s.pools, basis, theirs);
     case LeaseArbiter::none:

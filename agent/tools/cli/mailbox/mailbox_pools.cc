@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "agent/core/lease/slot_decision.h"
 #include "ccm/base/direct_io.h"
 #include "ccm/base/fd.h"
 
@@ -73,8 +74,14 @@ std::string decision_line(const PoolOnDisk& pool, const ccm::OwnershipDecision& 
   if (decided.instance == 0)
     return pool.pool.empty() ? "" : fmt::format("  {}: no owner committed yet\n", pool.pool.view());
   const std::string_view owner = name_of(pool, decided.value.owner);
-  if (pool.pool.empty())
-    return fmt::format("  {}: {} committed the last claim (instance {})\n", title_of(pool), owner, decided.instance);
+  if (pool.pool.empty()) {
+    const agent::SlotDecision kind = agent::kind_of(decided.value);
+    return fmt::format("  {}: {} has {} (instance {})\n", title_of(pool), owner,
+                       kind == agent::SlotDecision::answer      ? "answered its partner's last claim"
+                       : kind == agent::SlotDecision::challenge ? "asked its partner for a sign of life"
+                                                                : "revoked its partner's lease",
+                       decided.instance);
+  }
   return fmt::format("  {}: committed to {} at epoch {} (instance {})\n", pool.pool.view(), owner,
                      decided.value.epoch.value(), decided.instance);
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "agent/config/lease_times.h"
 #include "agent/config/limits.h"
 #include "agent/config/takeover_timeline.h"
 #include "agent/config/uncovered.h"
@@ -198,12 +199,12 @@ TEST_F(AForecast, waits_for_the_slowest_channel) {
 TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
   use_leases(ArbiterKind::mailbox, seconds(5));
   add_channel("m", "/dev/sdx", milliseconds(100));
-  EXPECT_EQ(lease_wait(config_), milliseconds(36'360)) << "5 + 10 + (2 x 10 + 1) s and a hundredth";
+  EXPECT_EQ(lease_wait(config_), milliseconds(28'785)) << "5 + (10 - 7.5) + (2 x 10 + 1) s and a hundredth";
   EXPECT_EQ(of(fence_device_lost), automatic);
   EXPECT_EQ(of(partner_and_mailbox_lost), automatic);
   const auto both = takeover_timeline(config_);
   ASSERT_EQ(both.size(), 8U) << "the fence, and what counts without one";
-  EXPECT_EQ(both[6].at_most, milliseconds(36'360));
+  EXPECT_EQ(both[6].at_most, milliseconds(28'785));
   expect_text("mailbox-and-device");
   config_.fencing.devices.clear();
   EXPECT_EQ(of(partner_down), automatic);
@@ -211,16 +212,38 @@ TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
   EXPECT_EQ(of(mailbox_minority_lost), not_listed);
   const auto steps = takeover_timeline(config_);
   ASSERT_EQ(steps.size(), 7U);
-  EXPECT_EQ(steps[5].at_most, milliseconds(36'360));
+  EXPECT_EQ(steps[5].at_most, milliseconds(28'785));
   expect_text("mailbox");
   config_.takeover.automatic = false;
   EXPECT_EQ(of(partner_down), manual);
   expect_text("mailbox-manual");
 }
 
+TEST_F(AForecast, SaysWhatShorterLeaseTimesWouldGain) {
+  EXPECT_FALSE(lease_gain(config_, {})) << "without leases";
+  use_leases(ArbiterKind::mailbox, seconds(5));
+  const LeaseGain gain = lease_gain(config_, {}).value();
+  EXPECT_EQ(gain.times.watchdog, seconds(5));
+  EXPECT_EQ(gain.times.stop, seconds(4));
+  EXPECT_EQ(gain.wait, milliseconds(28'785));
+  EXPECT_EQ(gain.shorter_wait, std::chrono::microseconds(16'412'000)) << "5 + 0.25 + 11 s, and 162 ms";
+  EXPECT_EQ(lease_gain(config_, seconds(8)).value().times.stop, seconds(6));
+  EXPECT_FALSE(lease_gain(config_, seconds(30))) << "the driver grants no shorter timeout";
+
+  config_.pair.watchdog->timeout = gain.times.watchdog;
+  config_.lease.stop = gain.times.stop;
+  EXPECT_FALSE(lease_gain(config_, {}));
+  add_channel("m", "/dev/sdx", milliseconds(100));
+  EXPECT_GT(tolerance(config_).pause, seconds(3));
+
+  config_.pair.watchdog->timeout = seconds(60);
+  config_.takeover.silence = seconds(9);
+  EXPECT_EQ(lease_gain(config_, {}).value().times.watchdog, seconds(12)) << "it still outlasts the silence";
+}
+
 TEST_F(AForecast, with_the_arbiter_corosync_counts_on_its_quorum_and_says_where_that_grants_nothing) {
   use_leases(ArbiterKind::corosync, seconds(20));
-  EXPECT_EQ(lease_wait(config_), milliseconds(51'510)) << "20 + 10 + (2 x 10 + 1) s and a hundredth";
+  EXPECT_EQ(lease_wait(config_), milliseconds(43'935)) << "20 + (10 - 7.5) + (2 x 10 + 1) s and a hundredth";
   config_.fencing.devices.clear();
   config_.takeover.storage_stalled = seconds(30);
   EXPECT_EQ(of(partner_down), automatic);

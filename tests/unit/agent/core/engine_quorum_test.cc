@@ -26,8 +26,10 @@ TEST(QuorumLease, its_digest_is_none_of_mailbox_disks) {
 }
 
 TEST(QuorumLease, a_vigil_lasts_the_slack_twice_and_the_lease_with_the_drift_of_the_clocks) {
-  EXPECT_EQ(quorum_wait(Duration{}, kLeaseOver), milliseconds(10'100));
-  EXPECT_EQ(quorum_wait(kSlack, kLeaseOver), milliseconds(10'100 + 2 * 3030));
+  EXPECT_EQ(quorum_wait(Duration{}, kLeaseOver, kLeaseOver), milliseconds(10'100));
+  EXPECT_EQ(quorum_wait(kSlack, kLeaseOver, kLeaseOver), milliseconds(10'100 + 2 * 3030));
+  EXPECT_EQ(quorum_wait(kSlack, kLeaseOver, milliseconds(8000)), milliseconds(8080 + 2 * 3030));
+  EXPECT_EQ(quorum_wait(kSlack, kLeaseOver, milliseconds(2000)), milliseconds(10'100 + 3030));
 }
 
 class QuorumPermit : public ::testing::Test {
@@ -41,7 +43,7 @@ class QuorumPermit : public ::testing::Test {
     durable_.mailbox = kDigest;
     vigil_.since = Instant(seconds(50));
     vigil_.slack = kSlack;
-    vigil_.newest = vigil_.since + quorum_wait(kSlack, kLeaseOver);
+    vigil_.newest = vigil_.since + quorum_wait(kSlack, kLeaseOver, kLeaseOver);
   }
   std::optional<TakeoverPermit> permit() { return TakeoverPermit::from_quorum(durable_, kPartner, vigil_); }
   PoolDurable durable_;
@@ -147,7 +149,7 @@ class QuorumClaimant : public QuorumEngine {
     write(claims);
     ASSERT_EQ(state(), PoolState::fencing);
   }
-  [[nodiscard]] Duration wait() const { return quorum_wait(kSlack, kLeaseOver); }
+  [[nodiscard]] Duration wait() const { return quorum_wait(kSlack, kLeaseOver, kLeaseOver); }
   void tick_after(Duration time) {
     now_ += time;
     step(Tick{});
@@ -254,7 +256,7 @@ TEST_F(QuorumClaimant, waits_for_a_slack_that_grew_meanwhile) {
   QuorumCheck plain = kAlone;
   plain.slack = {};
   look(plain);
-  now_ += quorum_wait({}, kLeaseOver);
+  now_ += quorum_wait({}, kLeaseOver, kLeaseOver);
   look(kAlone);
   EXPECT_EQ(state(), PoolState::fencing);
 }

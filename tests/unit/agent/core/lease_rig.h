@@ -1,9 +1,9 @@
 // Adds the pool and its leases, with the arbiter `Source`.
 #pragma once
 
-#include "agent/core/lease/lease_manager.h"
 #include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
+#include "agent/core/older/lease_manager.h"
 #include "tests/unit/agent/core/partner_rig.h"
 
 namespace hapair::agent {
@@ -58,8 +58,7 @@ class LeaseRig : public PartnerRig {
     if constexpr (kQuorum) {
       return {config_, out_, lifecycle_, store_, partner_, pools_, basis_, partner_leases_};
     } else {
-      return {config_,  out_,      store_, partner_, pools_, basis_, partner_leases_, state_.copy_leases,
-              witness_, node_slot_};
+      return {state_, basis_, partner_leases_, witness_, node_slot_};
     }
   }
 

@@ -136,16 +136,16 @@ TEST_F(AState, WithUnsyncedSettingsOrResetsIsVersion7AndEndsWithThem) {
 
 TEST_F(AState, WithANodeLeaseIsVersion8AndEndsWithIt) {
   DurableState state = some_state();
-  state.pair = {.same_rules = true, .obeyed_instance = 5};
-  state.pair.bound = {std::chrono::milliseconds(0x1122), 0x33};
-  state.pair.armed = {std::chrono::milliseconds(0x4455), 0x66};
+  state.pair = {.same_rules = true};
+  state.pair.bound = {std::chrono::milliseconds(0x1122), std::chrono::milliseconds(5), 0x33};
+  state.pair.armed = {std::chrono::milliseconds(0x4455), std::chrono::milliseconds(8), 0x66};
   state.pools[1].in_sync_at = Epoch(7);
   const std::vector<std::byte> bytes = encode_state(identity(), state);
   const std::string text = hex(as_text(bytes));
   EXPECT_EQ(text.substr(16, 8), "08000000");
   EXPECT_EQ(text.substr(2 * good_bytes().size()),
             std::string(336, '0') + "0d000000020000002211000055440000" + "33000000000000006600000000000000" +
-                "05000000000000000000000000000000" + "07" + std::string(238, '0'));
+                "05000000080000000000000000000000" + "07" + std::string(238, '0'));
   EXPECT_EQ(decode_state(identity(), bytes), state);
 }
 

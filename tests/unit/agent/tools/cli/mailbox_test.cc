@@ -166,7 +166,8 @@ TEST_F(AMailboxDisk, ShowsAClaimAgainstANodeLeaseAndChecksItsSlot) {
   configure(1);
   EXPECT_EQ(run({"init", devices_[0]}).code, 0);
   claim(true, 2);  // the index after the last pool
-  EXPECT_THAT(run({"show"}).out, HasSubstr("  node leases: alpha committed the last claim (instance 1)\n"));
+  EXPECT_THAT(run({"show"}).out,
+              HasSubstr("  node leases: alpha has answered its partner's last claim (instance 1)\n"));
   folder_.write("key", "another secret of this pair, as long as the first one");
   EXPECT_THAT(run({"check"}).err, HasSubstr("node leases: the ownership slot of alpha is unusable"));
 }

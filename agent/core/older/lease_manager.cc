@@ -1,4 +1,4 @@
-#include "agent/core/lease/lease_manager.h"
+#include "agent/core/older/lease_manager.h"
 
 #include <algorithm>
 #include <chrono>
@@ -48,7 +48,7 @@ bool LeaseManager::lapsed(Instant now, PoolIndex pool) const {
   const bool probed = !view_.pools[pool].in(PoolState::probing) || view_.pools[pool].awaits_lease();
   if (!probed || !view_.pools[pool].anything_runs()) return true;
   const std::optional<Instant> inherited = basis_.inherited_deadline();
-  return !inherited || now >= *inherited - view_.config.policy.lease_stop;
+  return !inherited || now >= *inherited - basis_.grace();
 }
 
 // The disks would show a claim, so an expired lease may be renewed. After its own stall, hapaird tries that before it
@@ -218,9 +218,10 @@ std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
   // Like a start, a probe may use half of the time for the stop. The lease may be renewed or cancelled meanwhile.
   if (probes_or_is_held_back(machine)) {
-    const std::optional<Instant> reset_at = watchdog_deadline(pool);
-    if (!reset_at || !store_.leased(pool) || !store_.wanted(pool).held) return std::nullopt;
-    return std::max(*reset_at - view_.config.policy.lease_stop / 2, view_.lifecycle.started_at() + kFirstRenewal);
+    const std::optional<Instant> deadline = watchdog_deadline(pool);
+    if (!deadline || !store_.leased(pool) || !store_.wanted(pool).held) return std::nullopt;
+    return std::max(*deadline - basis_.grace() + view_.config.policy.lease_stop / 2,
+                    view_.lifecycle.started_at() + kFirstRenewal);
   }
   const bool runs = machine.in(PoolState::serving, PoolState::starting) || machine.awaits_retry() ||
                     machine.stop_awaits_start() || (machine.awaits_lease() && machine.anything_runs());
@@ -228,7 +229,7 @@ std::optional<Instant> LeaseManager::end_of(PoolIndex pool) const {
   if (leases_[pool].until != Instant()) return renewal_deadline(pool);
   const Instant since_start = view_.lifecycle.started_at() + basis_.duration();
   const std::optional<Instant> inherited = basis_.inherited_deadline();
-  return inherited ? std::min(since_start, *inherited - view_.config.policy.lease_stop) : since_start;
+  return inherited ? std::min(since_start, *inherited - basis_.grace()) : since_start;
 }
 
 std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex pool) {
@@ -240,9 +241,9 @@ std::optional<msg::LeaseLost> LeaseManager::take_loss(Instant now, PoolIndex poo
   const bool ended = end && now >= *end;
   if (!ended && ((!taken && !leaves) || probes_or_is_held_back(machine))) return std::nullopt;
   leases_[pool].lost_to_claim = taken;
-  const Duration stop_time = probes_or_is_held_back(machine)
-                                 ? std::max(Duration{}, watchdog_deadline(pool).value_or(now) - now)
-                                 : view_.config.policy.lease_stop;
+  Duration stop_time = view_.config.policy.lease_stop;
+  if (probes_or_is_held_back(machine))
+    stop_time = std::max(Duration{}, watchdog_deadline(pool).value_or(now) - basis_.grace() + stop_time - now);
   return msg::LeaseLost{problem(now, pool), taken, view_.ownership.partner_took(pool),
                         machine.anything_runs() ? std::optional(stop_time) : std::nullopt};
 }
@@ -266,8 +267,7 @@ std::optional<Instant> LeaseManager::poll_node(Instant now) {
 void LeaseManager::prepare(Instant now, PoolIndex pool) {
   const bool may_begin =
       can_offer(now, pool) || (view_.pools[pool].awaits_lease() && store_.leased(pool) && source_.stores_claims());
-  if (basis_.has_watchdog() && may_begin)
-    leases_[pool].prepared_until = now + basis_.duration() + view_.config.policy.lease_stop;
+  if (basis_.has_watchdog() && may_begin) leases_[pool].prepared_until = now + basis_.duration() + basis_.grace();
 }
 
 // Keep the previous hapaird's deadline until the lease is renewed or is known to be cancelled.
@@ -275,7 +275,7 @@ std::optional<Instant> LeaseManager::watchdog_deadline(PoolIndex pool) const {
   const Lease& lease = leases_[pool];
   const bool only_waits = view_.pools[pool].awaits_lease() && !view_.pools[pool].anything_runs();
   if (only_waits || (!store_.leased(pool) && !lease.past_unknown)) return lease.prepared_until;
-  if (store_.leased(pool) && lease.until != Instant()) return lease.until + view_.config.policy.lease_stop;
+  if (store_.leased(pool) && lease.until != Instant()) return lease.until + basis_.grace();
   return basis_.inherited_deadline();
 }
 

@@ -1,5 +1,7 @@
 // The leases of single ownerships, for a partner before 0.5.0: agreeing on them, renewing and cancelling them, and
 // limiting the watchdog to their end. The safety argument is in agent/core/arbiter/lease.h.
+//
+// This folder can be deleted when such partners are no longer supported.
 #pragma once
 
 #include <cstdint>
