@@ -10,6 +10,7 @@ namespace hapair::ccm {
 namespace {
 
 constexpr Duration kRetry = std::chrono::seconds(1);
+constexpr Duration kLongestTimeout = std::chrono::minutes(10);  // as for ccm.watchdog.timeout_ms
 // If the watchdog has not answered by then, a warning is logged and the wait continues.
 constexpr Duration kAnswerTimeout = std::chrono::milliseconds(250);
 
@@ -145,10 +146,10 @@ void WatchdogKeeper::took_up(const Watchdog::Held& held, Instant decided) {
   succeed();
 }
 
-// A timeout shorter than requested is acceptable if it still spans kPacesPerWatchdogTimeout heartbeat intervals.
+// Clients rely on the timeout that the driver has granted, so it may differ from the requested one.
 WatchdogProblem WatchdogKeeper::unfitness_of(const Watchdog::Held& held) const {
   if (!held.resets) return WatchdogProblem::alarm_only;
-  if (held.timeout > config_->timeout || held.timeout < kPacesPerWatchdogTimeout * pace_) {
+  if (held.timeout > kLongestTimeout || held.timeout < kPacesPerWatchdogTimeout * pace_) {
     return WatchdogProblem::other_timeout;
   }
   if (!held.hardware) return WatchdogProblem::software;

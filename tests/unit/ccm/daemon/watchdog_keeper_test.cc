@@ -136,8 +136,9 @@ struct Device {
 
 TEST_F(WatchdogKeeperTest, OnADeviceThatIsNotAsConfiguredNobodyIsToRely) {
   const std::array devices{
-      Device{"it rounds up", [](SimulatedWatchdog& d) { d.timeout = seconds(6); }, WatchdogState::unfit,
-             "uses a timeout of 6 s instead of the configured 4 s"},
+      Device{"it rounds up", [](SimulatedWatchdog& d) { d.timeout = seconds(6); }, WatchdogState::armed, ""},
+      Device{"it takes an hour", [](SimulatedWatchdog& d) { d.timeout = seconds(3600); }, WatchdogState::unfit,
+             "uses a timeout of 3600 s instead of the configured 4 s"},
       Device{"it rounds down", [](SimulatedWatchdog& d) { d.timeout = seconds(3); }, WatchdogState::armed, ""},
       Device{"too short for this loop", [](SimulatedWatchdog& d) { d.timeout = milliseconds(99); },
              WatchdogState::unfit, "uses a timeout"},
