@@ -50,6 +50,24 @@ std::string uncovered_text(const agent::AgentConfig& config, const Style& style)
   return out.empty() ? out : "\nThese failures would need an operator:\n" + out;
 }
 
+std::string lease_gain_text(const std::optional<agent::LeaseGain>& gain, const Style& style) {
+  if (!gain) return "";
+  const std::string text = fmt::format(
+      "The wait for a lease would fall from {} to {} with ccm.watchdog.timeout_ms {:.0f} and lease.stop_ms {:.0f} on "
+      "both nodes. A node that has lost its lease is then reset if its pools take longer than that to stop.",
+      duration_text(gain->wait.count()), duration_text(gain->shorter_wait.count()), ms_of(gain->times.watchdog),
+      ms_of(gain->times.stop));
+  return "\n" + wrapped(text, 0, style.width) + "\n";
+}
+
+Json lease_gain_json(const std::optional<agent::LeaseGain>& gain) {
+  if (!gain) return nullptr;
+  return {{"wait_ms", ms_of(gain->wait)},
+          {"shorter_wait_ms", ms_of(gain->shorter_wait)},
+          {"watchdog_timeout_ms", ms_of(gain->times.watchdog)},
+          {"stop_ms", ms_of(gain->times.stop)}};
+}
+
 Json uncovered_json(const agent::AgentConfig& config) {
   Json all = Json::array();
   for (const agent::Uncovered& each : agent::uncovered_failures(config))

@@ -28,6 +28,7 @@ nlohmann::json survey_to_json(const NodeSurvey& survey) {
   nlohmann::json json{{"host", survey.host},
                       {"fence_agents", survey.fence_agents},
                       {"watchdog", survey.watchdog},
+                      {"watchdog_floor_s", survey.watchdog_floor.count()},
                       {"addresses", survey.addresses},
                       {"bmc", survey.bmc},
                       {"interfaces", nlohmann::json::array()},
@@ -48,6 +49,7 @@ NodeSurvey survey_from_json(const nlohmann::json& json) {
   json.at("host").get_to(survey.host);
   json.at("fence_agents").get_to(survey.fence_agents);
   json.at("watchdog").get_to(survey.watchdog);
+  survey.watchdog_floor = std::chrono::seconds(json.value("watchdog_floor_s", std::uint16_t{0}));
   json.at("addresses").get_to(survey.addresses);
   json.at("bmc").get_to(survey.bmc);
   for (const nlohmann::json& each : json.at("interfaces"))

@@ -9,11 +9,13 @@
 
 #include "agent/config/dashboard_config.h"
 #include "agent/config/drill_config.h"
+#include "agent/config/lease_times.h"
 #include "agent/config/programs_missing.h"
 #include "agent/config/stop_times.h"
 #include "agent/rules/config_rules.h"
 #include "agent/tools/cli/setup/fence_check.h"
 #include "agent/tools/cli/setup/network_managers.h"
+#include "agent/tools/cli/setup/node_survey.h"
 #include "agent/tools/cli/setup/pair_check.h"
 #include "agent/tools/cli/setup/pool_checks.h"
 #include "agent/tools/cli/setup/quorum_check.h"
@@ -59,6 +61,11 @@ void add_watchdog(const agent::AgentConfig& config, Json& json) {
   json["watchdog"] = {{"kind", container ? "container" : "machine"},
                       {"fit_for_leases", !container || config.pair.watchdog->container_covers_pools},
                       {"not_covered", container ? container_watchdog_limits() : std::vector<std::string_view>{}}};
+}
+
+std::optional<agent::LeaseGain> lease_gain_of(const agent::AgentConfig& config) {
+  if (!config.pair.watchdog) return std::nullopt;
+  return agent::lease_gain(config, shortest_watchdog_timeout(config.pair.watchdog->device));
 }
 
 // Possibly temporary problems of the running node, and allowed settings that deserve a warning.
@@ -188,6 +195,7 @@ Exit check(const Common& common, const std::string& file) {
       json["access"] = found.access;
       add_watchdog(*config, json);
       json.update(forecast_json(*config));
+      json["lease_gain"] = lease_gain_json(lease_gain_of(*config));
       json.update(quorum_json(quorum));
     }
     print_json(json);
@@ -197,7 +205,8 @@ Exit check(const Common& common, const std::string& file) {
           "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
           (config->fencing.devices.empty() ? "" : "The fence devices were not contacted. Run: hapair fence test\n") +
           reservations_text(reservations) + access_text(found.access, style) +
-          watchdog_limits_text(*config, file, style) + forecast_text(*config, style) + quorum_text(quorum, style));
+          watchdog_limits_text(*config, file, style) + forecast_text(*config, style) +
+          lease_gain_text(lease_gain_of(*config), style) + quorum_text(quorum, style));
   }
   for (const std::string& problem : problems) print_error(problem);
   return problems.empty() ? Exit::ok : Exit::configuration;

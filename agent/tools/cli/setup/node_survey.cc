@@ -2,9 +2,11 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <linux/watchdog.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <unistd.h>
+#include <cstdlib>
 
 #include <algorithm>
 #include <array>
@@ -25,6 +27,7 @@
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/network_managers.h"
 #include "agent/types/setup/plan_text.h"
+#include "ccm/config/keys.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::cli {
@@ -179,6 +182,17 @@ std::string hardware_watchdog_of(const fs::path& root) {
 
 }  // namespace
 
+std::chrono::seconds shortest_watchdog_timeout(const std::string& device, const std::string& root) {
+  const std::string name = fs::path(device).filename();
+  const fs::path folder = fs::path(root) / "sys/class/watchdog" / (name == "watchdog" ? "watchdog0" : name);
+  const auto number = [&folder](const char* file) { return std::strtoul(value_in(folder / file).c_str(), nullptr, 0); };
+  const unsigned long options = number("options");  // missing in Linux 6.1
+  const bool fixed = options != 0 && (options & WDIOF_SETTIMEOUT) == 0;
+  const double longest_ms = ccm::definition_of("ccm.watchdog.timeout_ms").max;
+  return std::chrono::seconds(
+      std::min(number(fixed ? "timeout" : "min_timeout"), static_cast<unsigned long>(longest_ms / 1000)));
+}
+
 std::map<std::string, std::string> own_addresses() {
   std::map<std::string, std::string> addresses;
   ifaddrs* raw = nullptr;
@@ -218,6 +232,7 @@ NodeSurvey survey_node(const std::string& root) {
   survey.disks = disks_of(top);
   survey.fence_agents = fence_agents_of(top);
   survey.watchdog = hardware_watchdog_of(top);
+  if (!survey.watchdog.empty()) survey.watchdog_floor = shortest_watchdog_timeout(survey.watchdog, top);
   return survey;
 }
 

@@ -1,6 +1,7 @@
 // Finds this node's interfaces, RDMA devices, possibly shared disks and fence agents. It changes nothing.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <expected>
 #include <string>
@@ -36,7 +37,11 @@ struct NodeSurvey {
   std::string watchdog;                            // a hardware watchdog's device; empty: there is none
   std::map<std::string, std::string> addresses{};  // as own_addresses() returns them
   std::string bmc{};                               // the result of own_bmc_address(); survey_node() leaves it empty
+  std::chrono::seconds watchdog_floor{};           // from shortest_watchdog_timeout()
 };
+
+// The shortest timeout that the device's driver grants; zero if it does not say. Opening the device would start it.
+std::chrono::seconds shortest_watchdog_timeout(const std::string& device, const std::string& root = "/");
 
 // Maps every address of this machine to its interface.
 std::map<std::string, std::string> own_addresses();

@@ -8,6 +8,7 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/base/os/text.h"
+#include "agent/config/lease_times.h"
 #include "agent/rules/fence_option_rules.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/tools/cli/setup/pool_plan.h"
@@ -98,7 +99,7 @@ std::string ccm_text(const PairPlan& plan, Side side) {
         "    // Resets this node if it cannot stop its pools in time. The partner relies on this.\n"
         "    \"watchdog\": {\"device\": " +
         in_json(side == Side::partner && !plan.partner_watchdog.empty() ? plan.partner_watchdog : plan.watchdog) +
-        ", \"timeout_ms\": 10000}");
+        fmt::format(", \"timeout_ms\": {:.0f}}}", ms_of(agent::short_lease_times(plan.watchdog_floor).watchdog)));
   }
   return "  \"ccm\": {\n" + comma_lines(parts) + "\n  }";
 }
@@ -143,6 +144,10 @@ std::string configuration_of(const PairPlan& plan, Side side) {
     parts.emplace_back(
         "  // A silent partner that cannot be fenced is taken over when its lease on the mailbox disk expires\n"
         "  \"arbiter\": \"mailbox\"");
+    parts.push_back(
+        fmt::format("  // A node that has lost its lease is reset if its pools take longer to stop\n"
+                    "  \"lease\": {{\"stop_ms\": {:.0f}}}",
+                    ms_of(agent::short_lease_times(plan.watchdog_floor).stop)));
   }
   if (fences) parts.push_back(fencing_text(plan, fence));
   if (!fences && !leases) {

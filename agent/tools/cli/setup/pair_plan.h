@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <expected>
 #include <optional>
@@ -54,8 +55,9 @@ struct PairPlan {
   std::string watchdog{};  // for leases; empty: there are none
   bool fences_by_disks = false;
   bool powers_on = false;
-  std::string partner_watchdog{};  // empty: the same as `watchdog`
-  int first_drbd_minor = 100;      // above those that administrators usually choose
+  std::string partner_watchdog{};         // empty: the same as `watchdog`
+  int first_drbd_minor = 100;             // above those that administrators usually choose
+  std::chrono::seconds watchdog_floor{};  // the shortest timeout that both watchdogs grant
 
   [[nodiscard]] bool replicates() const {
     return std::ranges::any_of(pools, [](const PlannedPool& pool) { return !pool.drbd.empty(); });

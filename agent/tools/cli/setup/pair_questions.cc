@@ -256,6 +256,7 @@ void keep_common_hardware(PairSurvey& survey) {
   std::erase_if(survey.own.fence_agents,
                 [&](const std::string& name) { return std::ranges::count(theirs.fence_agents, name) == 0; });
   if (theirs.watchdog.empty()) survey.own.watchdog.clear();
+  survey.own.watchdog_floor = std::max(survey.own.watchdog_floor, theirs.watchdog_floor);
 }
 
 std::expected<PairPlan, std::string> plan_names(const InitOptions& options, const std::string& host, Dialog& dialog) {

@@ -66,6 +66,7 @@ void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Ch
   const bool leases_possible = leases_wanted && !plan.mailboxes.empty() && (!proof || agent::ends_node(*proof));
   if (leases_possible && !survey.watchdog.empty() && !(proof && reserved)) {
     plan.watchdog = survey.watchdog;
+    plan.watchdog_floor = survey.watchdog_floor;
   } else if (reserved) {
     plan.fences_by_disks = true;
     choices.emplace_back(proof ? "The disks fence a node whose power switch does not answer."

@@ -62,6 +62,19 @@ TEST_F(ANode, LeavesOutWhatItUsesItself) {
   EXPECT_THAT(disks(), ElementsAre("/dev/disk/by-id/dm-uuid-mpath-3600"));
 }
 
+TEST_F(ANode, KnowsTheShortestTimeoutOfItsWatchdog) {
+  const std::string watchdog = "sys/class/watchdog/watchdog0/";
+  const auto floor_s = [this] { return survey_node(folder_.path()).watchdog_floor.count(); };
+  folder_.write(watchdog + "identity", "iTCO_wdt\n");
+  folder_.write(watchdog + "timeout", "30\n");
+  EXPECT_EQ(floor_s(), 0);
+  folder_.write(watchdog + "min_timeout", "8\n");
+  folder_.write(watchdog + "options", "0x8180\n");
+  EXPECT_EQ(floor_s(), 8);
+  folder_.write(watchdog + "options", "0x8100\n");
+  EXPECT_EQ(floor_s(), 30) << "the driver cannot set a timeout";
+}
+
 TEST_F(ANode, KnowsItsFenceAgents) {
   for (const char* name : {"fence_ipmilan", "fence_apc", "fence_hapair", "fence_watchdog", "fsck"}) {
     folder_.write_script(std::string("usr/sbin/") + name, "");

@@ -50,6 +50,19 @@ TEST_F(ProtectionPlan, OneUnreservedPoolNeedsLeases) {
   EXPECT_EQ(plan_.watchdog, "/dev/watchdog1");
 }
 
+TEST_F(ProtectionPlan, LeasesGetTheShortestTimesThatTheWatchdogGrants) {
+  using testing::HasSubstr;
+  plan_.pools.clear();
+  plan_.against_node = plan_.against_partner = std::nullopt;
+  const auto file = [this] {
+    choose({"reservations"});
+    return configuration_of(plan_, Side::node);
+  };
+  EXPECT_THAT(file(), AllOf(HasSubstr(R"("timeout_ms": 5000})"), HasSubstr(R"("lease": {"stop_ms": 4000})")));
+  survey_.watchdog_floor = std::chrono::seconds(12);
+  EXPECT_THAT(file(), AllOf(HasSubstr(R"("timeout_ms": 12000})"), HasSubstr(R"("lease": {"stop_ms": 9000})")));
+}
+
 TEST_F(ProtectionPlan, ABmcGetsNoLeasesWithoutAHardwareWatchdog) {
   survey_.watchdog.clear();
   choose({"reservations"});
