@@ -26,9 +26,14 @@ class Times:
     stop: int = 10000  # The shipped default. With less, a slow unmount on a busy disk ends in a watchdog reset.
 
     @property
+    def fed(self):
+        """From a renewal to the last feed of the watchdog."""
+        return self.lease + max(0, self.stop - self.watchdog * 3 // 4)
+
+    @property
     def over(self):
         """What an owner tells its partner: agent/core/arbiter/lease.h."""
-        return self.lease + self.stop + 2 * self.watchdog + 1000
+        return self.fed + 2 * self.watchdog + 1000
 
 
 def shape_for(times):

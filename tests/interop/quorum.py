@@ -42,7 +42,9 @@ LOSER, WINNER, POOL = split.LOSER, split.WINNER, split.POOL
 
 
 class Story(split.Story):
-    WAIT_BEGINS = "vigil"
+    @staticmethod
+    def begins_wait(record):
+        return record["kind"] == "vigil"
 
     def must_wait_ms(self):
         return self.pair.times.wait

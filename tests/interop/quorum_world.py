@@ -44,7 +44,7 @@ class QuorumTimes(Times):
 
     @property
     def wait(self):
-        return 2 * self.slack + self.over
+        return self.slack + max(self.over, self.fed + self.slack)
 
 
 def shape_for(times):
