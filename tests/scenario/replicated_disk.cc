@@ -55,6 +55,8 @@ void ReplicatedDisk::connect() {
   // As hapaird does, a node without data connects only to a current copy.
   for (const NodeIndex node : {0UL, 1UL}) {
     if (copies_.at(node).disk < Disk::outdated && !current(1 - node)) return;
+    // With the default rr-conflict, DRBD drops a connection that would make a primary the target of a resync.
+    if (copies_.at(node).primary && current(node) && sole(1 - node)) return;
     if (copies_.at(node).disk == Disk::diskless && (sole(1 - node) || world_.now() - changed_at_ < kRejoinTime)) return;
   }
   changed_at_ = world_.now();

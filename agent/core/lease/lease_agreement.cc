@@ -94,6 +94,8 @@ bool LeaseAgreement::partner_has_cancelled() const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     const bool contested = theirs->pools[i].claim != Epoch() || view_.ownership.partner_took(i);
     if (contested && lease_.binds(i) && (view_.pools[i].held_here() || store_.kept(i))) return false;
+    // Only the watchdog can end a stop that is blocked because the partner has the only current copy.
+    if (lease_.covered(i) && view_.copies.held(i) && theirs->pools[i].copy.state == CopyState::sole) return false;
   }
   return view_.partner.has_seen(theirs->has_extension ? withdrawn_serial_ : 0);
 }

@@ -33,7 +33,8 @@ void NodeLease::on_check(Instant now, Instant began) {
 void NodeLease::on_power_off(Instant now, Instant began) {
   if (stores_claims() && now >= until() - basis_.duration() + basis_.lease_over()) {
     for (PoolIndex i = 0; i < entries_.size() && !epochs_raised_; ++i) {
-      if (binds(i) && possesses(i))
+      // A pool with held writes resumes only by the witness, and must notice a takeover.
+      if (binds(i) && possesses(i) && !view_.copies.held(i))
         store_.edit(i).epoch = Epoch(view_.ownership.known_epoch(i).value() + kClaimReach + 1);
     }
     epochs_raised_ = true;
@@ -63,9 +64,16 @@ void NodeLease::begin_again(Instant now) {
 void NodeLease::on_partners_claim(Instant now, std::uint64_t instance) {
   if (instance == obeyed_ || std::exchange(revoked_by_, instance) || !bound()) return;
   partner_.on_overruled(now);
-  // A frozen pool may be unable to stop, so the watchdog guards it again.
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (binds(i)) cover_again(now, i);
+  }
+}
+
+// A frozen pool may be unable to stop, so the watchdog guards it again.
+void NodeLease::cover_again(Instant now, PoolIndex pool) {
+  if (!view_.pools[pool].held_here() || covered(pool)) return;
   if (!covers_any()) until_ = now;
-  for (PoolIndex i = 0; i < entries_.size(); ++i) entries_[i].covered |= binds(i) && view_.pools[i].held_here();
+  entries_[pool].covered = true;
 }
 
 void NodeLease::follow_revocation(Instant now) {
@@ -75,6 +83,7 @@ void NodeLease::follow_revocation(Instant now) {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (!lost(now, i) || !possesses(i)) continue;
     partner_.on_overruled(now);
+    if (view_.copies.held(i)) cover_again(now, i);
     if (!view_.pools[i].held_here()) store_.give_up(i);
   }
   if (!revoked() || !has_given_up_all()) return;

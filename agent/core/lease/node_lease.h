@@ -96,6 +96,7 @@ class NodeLease {
 
   bool renew(Instant now, Instant began);
   void begin_again(Instant now);
+  void cover_again(Instant now, PoolIndex pool);
   [[nodiscard]] bool stores_claims() const { return view_.config.policy.lease_arbiter != LeaseArbiter::quorum; }
   [[nodiscard]] Instant until() const;
   [[nodiscard]] Instant renewal_due_at() const;

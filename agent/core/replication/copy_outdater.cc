@@ -40,9 +40,10 @@ bool CopyOutdater::requested(PoolIndex pool) const {
 bool CopyOutdater::wanted(PoolIndex pool) const {
   if (!view_.copies.replicated(pool) || !view_.pools[pool].idle() || fence_.in_flight()) return false;
   const PublishedCopy theirs = view_.copies.partners(pool);
-  if (theirs.request == CopyRequest::outdate) return !answered(pool);
-  // The owner writes alone although this copy seems current: an operator has accepted the other one.
   const CopySeen& own = view_.copies.own(pool);
+  // A partner that was frozen during a takeover still asks, although only this copy has the later writes.
+  if (theirs.request == CopyRequest::outdate) return !answered(pool) && own.state != CopyState::sole;
+  // The owner writes alone although this copy seems current: an operator has accepted the other one.
   return theirs.state == CopyState::sole && view_.partner.pool(pool)->state == PoolState::serving &&
          is_current(own.state) && !own.linked;
 }

@@ -14,8 +14,8 @@ void WriteHolds::run(Instant now) {
   }
 }
 
-// A pool that this node has had to give up cannot stop without writing. The partner cannot have started it, because
-// this copy is neither outdated nor down.
+// A pool that this node has had to give up cannot stop without writing. If the partner has started it meanwhile, it
+// does not outdate its copy, and the witness grants no ballot.
 bool WriteHolds::may_write(PoolIndex pool) const {
   return view_.pools[pool].held_here() || view_.pools[pool].in(PoolState::stopping, PoolState::failed);
 }
