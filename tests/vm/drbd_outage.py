@@ -91,16 +91,24 @@ class DrbdOutages(Outages):
         columns = zip(*[[self.trial(fault) for fault in self.faults] for _ in range(self.trials)])
         return f"| {self.system} | {' | '.join(map(spread, columns))} |"
 
-    def hand_to_pacemaker(self):
+    def rival_cib(self, fence_agent="fence_rival"):
         text = re.sub(r"(?m)^\s*//.*$", "", self.owner.must("cat /etc/hapair/hapair.json"))
-        target = json.loads(text)["pools"][0]["resources"][1]
+        target = next(each for each in json.loads(text)["pools"][0]["resources"] if "luns" in each["parameters"])
         target["parameters"]["luns"] = target["parameters"]["luns"][0]
-        cib = cib_of([target, resource("ip", "IPaddr2", ip=POOL.address, cidr_netmask=24)], fencing=True)
+        cib = cib_of([target, resource("ip", "IPaddr2", ip=POOL.address, cidr_netmask=24)], True, fence_agent)
+        if self.pool.storage != "drbd":
+            return cib
+        for server in self.lab.servers:
+            server.must(RIVAL_SETTINGS, LONG_S)
+        return cib.replace("</resources><constraints/>", f"{CLONE}</resources>{CONSTRAINTS}")
+
+    def start_rival(self):
         for server in self.lab.servers:
             server.put("/usr/sbin/fence_rival", FENCE_AGENT.encode(), "755")
-            server.must(RIVAL_SETTINGS, LONG_S)
-        cib = cib.replace("</resources><constraints/>", f"{CLONE}</resources>{CONSTRAINTS}")
-        start_pacemaker(self.lab, cib, POOL.name)
+        start_pacemaker(self.lab, self.rival_cib(), POOL.name)
+
+    def hand_to_pacemaker(self):
+        self.start_rival()
         self.system = "Pacemaker"
         wait("Pacemaker starts the pool", lambda: any(map(self.has_pool, self.lab.servers)))
         self.owner, self.standby = sorted(self.lab.servers, key=self.has_pool, reverse=True)

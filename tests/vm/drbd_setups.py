@@ -2,11 +2,12 @@
 
 from drbd_cases import DrbdCases
 from drbd_layers import LayersCases
+from drbd_third_machine import ThirdMachineCases
 from drbd_witness import WitnessCases
 from failure_logs import keep_logs
 from machine import MachineError
 
-SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "layers": LayersCases}
+SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "third-machine": ThirdMachineCases, "layers": LayersCases}
 CASES = tuple(dict.fromkeys(case for setup in SETUPS.values() for case in (*setup.faults, *setup.procedures)))
 
 

@@ -3,6 +3,7 @@
 from drbd_cases import DISK_BYTES, DrbdCases, DrbdLab
 from early_boot import show
 from install import expect
+from lease_faults import throttle
 from stack_lab import LONG_S, wait
 from stack_outage import longest_pauses, spread, write_times
 from survivor import Repair
@@ -73,17 +74,16 @@ class WitnessCases(DrbdCases):
 
     def witness_lost(self, victim):
         """The witness stops answering, without an error. A pool still moves."""
-        def throttle(bps):
-            limits = dict.fromkeys(("bps_rd", "bps_wr", "iops", "iops_rd", "iops_wr"), 0)
+        def limit(bps):
             for server in self.lab.servers:
-                server.qmp("block_set_io_throttle", device="mailbox", bps=bps, **limits)
+                throttle(server, "mailbox", bps)
         boots = [power.boots for power in self.lab.power.values()]
-        throttle(1)
+        limit(1)
         self.wait_witnessed(False)
         self.pair.wait_writes()
         self.move(victim)
         self.pair.wait_home()
-        throttle(0)
+        limit(0)
         self.expect_no_fence()
         expect(boots == [power.boots for power in self.lab.power.values()], "no watchdog has fired")
 

@@ -11,6 +11,7 @@ from failure_lab import FailureLab
 from failure_layers import check_layers
 from failure_logs import keep_logs
 from install import expect
+from lease_faults import LeaseFaults
 from machine import MachineError
 from stack_lab import LONG_S, wait
 from stack_pair import Pool, StackPair
@@ -22,7 +23,7 @@ TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
 ROWS = ("mains", "hang", "panic", "reset", "alone", "switch", "survivor")
 # The pools, the other disks, and the cases.
 SETUPS = {"reserved": ((FILES, HOMES), (), ("manual-mount", "split", "resume", "resume-stopped", *ROWS)),
-          "leased": ((FILES, HOMES), ("mailbox",), ROWS),
+          "leased": ((FILES, HOMES), ("mailbox",), (*ROWS, "tolerance", "target-dies", "slow-stop")),
           "array": ((FILES, HOMES), (), ("array-pause", "new-login", "grow")),
           "layers": ((TANK,), ("new", "one", "two"), ("layers", "replace", "resume"))}
 CASES = tuple(dict.fromkeys(case for _, _, cases in SETUPS.values() for case in cases))
@@ -129,6 +130,15 @@ class Failures:
 
     def survivor(self, victim):
         Repair(self.lab, self.pair, victim).run()
+
+    def tolerance(self, victim):
+        LeaseFaults(self, victim).tolerance()
+
+    def target_dies(self, victim):
+        LeaseFaults(self, victim).target_dies()
+
+    def slow_stop(self, victim):
+        LeaseFaults(self, victim).slow_stop()
 
     def is_harmless(self, what, disturb, may_move=None):
         events = [self.since(server) for server in self.lab.servers]

@@ -1,17 +1,20 @@
 """Pools that an earlier release has set up and started move to a node with this version, under a stock client."""
 
+import json
 import shutil
 from functools import partial
 from pathlib import Path
 
+from early_boot import show
 from install import expect
 from kernel import ROOT, output
 from recipe_lab import AGENT_FOLDER, HELPERS, add_agents
-from stack_lab import LONG_S, StackLab
-from stack_pair import Pool
+from stack_lab import LONG_S, Server, StackLab, wait
+from stack_pair import Pool, StackPair
 from stack_story import Story, run_in_lab
 
 POOLS = [Pool("files", "alpha", "nfs", "lvm", "10.9.1.101"), Pool("office", "alpha", "smb", "disk", "10.9.1.108")]
+LEASED_POOLS = [POOLS[0], Pool("homes", "beta", "nfs", "disk", "10.9.1.102")]
 # By installed path, the folder in the release's build.
 PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "usr/bin/hapair": "agent/cli"}
 # The release is built without optimization, and on an emulated processor its hapaird misses faster heartbeats.
@@ -57,8 +60,63 @@ class UpgradeStory(Story):
         self.check_events()
 
 
+class ServerWithWatchdog(Server):
+    def more_hardware(self):
+        return [*super().more_hardware(), "-device", "i6300esb", "-action", "watchdog=reset"]
+
+
+class LeasedUpgradeLab(UpgradeLab):
+    server_class = ServerWithWatchdog
+
+    def make_disks(self, preset, disks, zfs):
+        super().make_disks(preset, [*disks, "mailbox"], zfs)
+
+
+class LeasedUpgradeStory(UpgradeStory):
+    """There is no fence device. Each node serves a pool whenever one loses power."""
+
+    def __init__(self, lab, pools):
+        super().__init__(lab, pools)
+        self.pair = StackPair(lab, pools, ("4.2",))
+
+    def wait_leased(self):
+        self.pair.wait_home()
+        for server in self.lab.servers:
+            wait(f"{server.node} relies on its partner's lease", lambda: any(
+                pool.get("armed") for pool in json.loads(server.must("hapair status --json", LONG_S))["pools"]))
+        self.pair.wait_writes()
+
+    def pull_cord(self, victim, step):
+        survivor = self.beta if victim is self.alpha else self.alpha
+        self.wait_leased()
+        victim.must("sync", LONG_S)
+        victim.power_off()
+        self.pair.wait_served(survivor, self.pair.pools)
+        self.pair.wait_writes()
+        show(f"{step}: {survivor.node} serves every pool after {victim.node} has lost power")
+        self.lab.boot(victim)
+        self.wait_leased()
+
+    def run(self):
+        limit = """-e 's/"pools": /"giveback": {"limit_within_ms": 60000}, &/'"""
+        self.pair.set_up("--mailbox /dev/disk/by-id/virtio-mailbox", f"{SLOWEST_HEARTBEATS} {limit}")
+        self.pair.connect()
+        self.wait_leased()
+        self.upgrade(self.beta)
+        for victim in (self.beta, self.alpha):
+            self.pull_cord(victim, "one node is upgraded")
+        self.alpha.must("cp -a --remove-destination /root/current/usr / && systemctl restart hapaird", LONG_S)
+        self.pull_cord(self.beta, "one ccmd is not upgraded")
+        self.alpha.must("hapair restart", LONG_S)
+        for victim in self.lab.servers:
+            self.pull_cord(victim, "both nodes are upgraded")
+        self.pair.verify()
+
+
 def scenario(lab, built, given):
     built(given.preset, "ccmd", "hapaird", "hapair")
-    run_in_lab(lab, given.preset, POOLS, lambda stack_lab: UpgradeStory(stack_lab, POOLS).run(),
-               partial(UpgradeLab, given.release))
+    pools, story, lab_class = ((LEASED_POOLS, LeasedUpgradeStory, LeasedUpgradeLab) if given.leased_release else
+                               (POOLS, UpgradeStory, UpgradeLab))
+    run_in_lab(lab, given.preset, pools, lambda stack_lab: story(stack_lab, pools).run(),
+               partial(lab_class, given.leased_release or given.release))
     return 0

@@ -200,9 +200,9 @@ class MeasuredHapair(Hapair):
 def configure_with_mailbox(node, configuration):
     """What hapair init adds for --mailbox on a server with a watchdog. Here the watchdog is the container's."""
     configure(node, configuration)
-    configuration |= {"arbiter": "mailbox", "boot_id_file": split_world.BOOT_ID}
+    configuration |= {"arbiter": "mailbox", "boot_id_file": split_world.BOOT_ID, "lease": {"stop_ms": 4000}}
     configuration["ccm"] |= {"mailbox_disks": [{"name": "mailbox", "device": "/run/disks/mailbox"}],
-                             "watchdog": {"device": split_world.WATCHDOG, "timeout_ms": 10000, "container_covers_pools": True}}
+                             "watchdog": {"device": split_world.WATCHDOG, "timeout_ms": 5000, "container_covers_pools": True}}
 
 
 class HapairWithMailbox(Hapair):
