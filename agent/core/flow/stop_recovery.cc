@@ -43,7 +43,8 @@ std::optional<StopRecovery::Step> StopRecovery::next_step(PoolIndex pool) const 
   const bool may_serve =
       !evacuation_.active() && !view_.inhibitions.stopped(pool) && view_.holds(pool, Guard::held_here);
   if (may_serve && planned(pool)) return Step{PoolEvent::roll_back, machine.since()};
-  if (view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
+  // If only the write of the release has failed, there is nothing for an operator to inspect.
+  if (machine.anything_runs() && view_.config.pools[pool].on_stop_failure == OnStopFailure::block) return std::nullopt;
   const Duration pause = std::min(view_.config.policy.first_retry * std::max(machine.failed_stops() - 1, 1),
                                   view_.config.policy.longest_retry);
   // The partner cannot serve a pool that is stuck here, and the fault may have cleared, so restart the pool.
