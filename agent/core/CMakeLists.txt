@@ -12,7 +12,7 @@ hapair_library(hapair_agent_core OPTIMISED
           flow/pool_overlap.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc flow/standby_probe.cc
           flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc
           lease/lease_agreement.cc lease/node_lease.cc lease/node_slot.cc
-          lease/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc lease/witness_ballots.cc
+          mailbox/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc lease/witness_ballots.cc
           messages/cluster_messages.cc
           messages/command_messages.cc messages/copy_messages.cc messages/directive_messages.cc messages/fence_messages.cc
           messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc

@@ -1,8 +1,8 @@
 #include "agent/core/view/engine_state.h"
 
 #include <algorithm>
-#include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
+#include "agent/core/mailbox/mailbox_source.h"
 #include "agent/core/messages/node_messages.h"
 #include "agent/core/messages/pool_messages.h"
 #include "agent/core/partner/silence.h"

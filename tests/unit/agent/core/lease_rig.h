@@ -1,8 +1,8 @@
 // Adds the pool and its leases, with the arbiter `Source`.
 #pragma once
 
-#include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
+#include "agent/core/mailbox/mailbox_source.h"
 #include "agent/core/older/lease_manager.h"
 #include "tests/unit/agent/core/partner_rig.h"
 

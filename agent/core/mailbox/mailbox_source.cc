@@ -1,4 +1,4 @@
-#include "agent/core/lease/mailbox_source.h"
+#include "agent/core/mailbox/mailbox_source.h"
 
 #include <algorithm>
 #include <chrono>
