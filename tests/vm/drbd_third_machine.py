@@ -12,7 +12,7 @@ from kernel import ROOT
 from stack_lab import LONG_S, wait
 
 SERVICE = "rtslib-fb-targetctl"
-LATE_S = 150  # longer than open-iscsi tries by itself
+LATE_S = 150  # longer than the login retries of open-iscsi
 
 
 def manual():
