@@ -16,9 +16,9 @@ LATE_S = 150  # longer than the login retries of open-iscsi
 
 
 def manual():
-    """Returns the commands for the witness and for a node, and the disk. Only the names and the address differ."""
+    """Returns the commands for the witness and for a node, and the disk. Only the address differs."""
     text = Path(ROOT, "docs/fencing.md").read_text().partition("### A witness\n")[2].partition("\n### ")[0]
-    text = re.sub(r"org\.example:(alpha|beta)", r"lab:\1", text).replace("192.0.2.9", ARRAY_ADDRESS)
+    text = text.replace("192.0.2.9", ARRAY_ADDRESS)
     on_witness, on_node = re.findall(r"```sh\n(.*?)```", text, re.DOTALL)
     return on_witness, on_node, re.search(r"--mailbox ([^`]+)`", text)[1]
 
@@ -43,6 +43,8 @@ class ThirdMachineLab(DrbdLab):
         on_witness, on_node, disk = manual()
         run_script(self.client, on_witness)
         for server in self.servers:
+            server.must(f"echo InitiatorName=iqn.2026-01.org.example:{server.node} >/etc/iscsi/initiatorname.iscsi && "
+                        "systemctl restart iscsid", LONG_S)
             run_script(server, on_node)
             wait(f"{server.node} has the witness", lambda: server.run(f"test -b {disk}")[0] == 0)
 
