@@ -377,6 +377,7 @@ class World {
     bool quorate = false;
     std::uint64_t ring = 0;
     std::uint64_t standing = 0;  // QuorumCheck::standing
+    std::uint64_t gaps = 0;      // QuorumCheck::gaps
     Instant formed;              // nothing is delivered in that ring before
     Instant votes_until;         // that it does not have any more, of the device
     // Since when every check has shown quorum without the partner, with the same `checked_standing`.

@@ -53,6 +53,7 @@ void World::follow_corosync() {
     Corosync& own = corosync_.at(n);
     const bool quorate = own.running && now_ >= own.formed && (own.partner || counts_votes(n));
     if (own.quorate && !quorate) own.standing = ++standings_;
+    if (!quorate && (!own.running || now_ >= own.formed)) ++own.gaps;
     own.quorate = quorate;
   }
 }
@@ -137,7 +138,8 @@ void World::complete_look(NodeIndex index, Instant began, std::uint64_t life) {
                                   .partner_member = then.partner,
                                   .standing = then.standing,
                                   .slack = options_.device_slack,
-                                  .ring = fmt::format("{}.{}", index + 1, then.ring)};
+                                  .ring = fmt::format("{}.{}", index + 1, then.ring),
+                                  .gaps = then.gaps};
     schedule(Duration{}, Scope::agent, index, [this, index, look] {
       Agent& asker = *nodes_[index].agent;
       if (!std::exchange(asker.knows_corosync, true) && asker.told_ground) {

@@ -60,6 +60,8 @@ struct QuorumCheck {
   std::uint64_t standing = 0;
   Duration slack{};    // see A3; 0 without a quorum device
   std::string ring{};  // as Corosync's tools print it; only for messages
+  // Counts the times that this node may have been without quorum in a complete ring, also between two checks.
+  std::uint64_t gaps = 0;
 };
 
 // The wait for a claimed pool, during which this node has quorum without the partner.

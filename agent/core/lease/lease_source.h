@@ -83,6 +83,9 @@ class LeaseSource {
   // The arbiter decides which side of a split may fence.
   [[nodiscard]] virtual bool breaks_ties() const { return false; }
   [[nodiscard]] virtual bool withholds_fence(Instant) const { return false; }
+  // If this node has got the arbiter's vote late in a split, the partner may have had it first. The partner counts it
+  // for a while longer, and may start a fence until this time.
+  [[nodiscard]] virtual std::optional<Instant> partner_may_fence_until() const { return std::nullopt; }
 };
 
 }  // namespace hapair::agent

@@ -36,6 +36,12 @@ QuorumSource::QuorumSource(const EngineConfig& config, Outbox& out, const Lifecy
 std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const QuorumSeen& event) {
   const QuorumCheck& check = event.look;
   if (newest_ && check.began <= newest_->began) return {};
+  const bool regained = !newest_ || !newest_->quorate || newest_->gaps != check.gaps;
+  if (check.partner_member) {
+    partner_may_fence_until_.reset();
+  } else if (regained) {
+    partner_may_fence_until_ = now + check.slack + basis_.duration();
+  }
   newest_ = check;
   unanswered_ = 0;
   log_standby(now);

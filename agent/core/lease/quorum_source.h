@@ -56,6 +56,7 @@ class QuorumSource final : public LeaseSource {
   [[nodiscard]] bool partner_is_member() const override;
   [[nodiscard]] bool breaks_ties() const override;
   [[nodiscard]] bool withholds_fence(Instant now) const override;
+  [[nodiscard]] std::optional<Instant> partner_may_fence_until() const override { return partner_may_fence_until_; }
 
  private:
   struct Entry {
@@ -90,6 +91,7 @@ class QuorumSource final : public LeaseSource {
   const PartnerLeases& partner_leases_;
   std::vector<Entry> entries_ = std::vector<Entry>(pools_.size());
   std::optional<QuorumCheck> newest_;
+  std::optional<Instant> partner_may_fence_until_;
   Instant check_at_;
   Duration interval_{};
   std::int64_t unanswered_ = 0;  // checks requested since one completed

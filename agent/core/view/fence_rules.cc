@@ -152,6 +152,8 @@ bool FenceRules::wants_power_state(Instant now) const {
 
 bool FenceRules::lacks_proof() const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    // With an older partner, a proof also cancels the expired lease of a pool.
+    if (view_.pools[i].awaits_lease() && view_.store.leased(i) && !view_.partner.proven_down()) return true;
     if (view_.write_holds.depends_on_partner(i) ||
         (view_.pools[i].in(PoolState::fencing) && view_.proof_for(i) == nullptr))
       return true;
@@ -211,6 +213,10 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
   if (const auto disturbed_at = view_.signs.disturbed_at(); disturbed_at && split()) {
     const FenceTiming theirs = tie_break().partner;
     due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
+  }
+  if (const auto until = view_.source().partner_may_fence_until(); until && split() && view_.partner.contact().get()) {
+    const FenceTiming theirs = view_.partner.contact().get()->partner;
+    due = std::max(due, *until + theirs.wait + theirs.acting + kSplitMargin);
   }
   // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
   if (view_.partner.proof().is_from(ProofSource::shutdown) && view_.pools[pool].claims())

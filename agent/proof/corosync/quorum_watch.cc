@@ -76,6 +76,7 @@ struct QuorumWatch::Shared {
   Instant read_again;
   RingCheck ring{kLost};
   std::uint64_t standing = 0;  // QuorumCheck::standing; incremented whenever quorum may have been interrupted
+  std::uint64_t gaps = 0;      // QuorumCheck::gaps
   std::uint64_t losses = 0;    // votes->losses() when `standing` was last updated from it
   // The votes that the current check read before its last message.
   std::optional<QuorumVotes> found;
@@ -151,6 +152,7 @@ void QuorumWatch::Shared::lose(const std::string& why) {
   found.reset();
   failed = {};
   ++standing;
+  ++gaps;
   next_join = now + backoff;
   backoff = std::min(2 * backoff, kLastBackoff);
   const std::lock_guard lock(mutex);
@@ -180,7 +182,9 @@ void QuorumWatch::Shared::message(FleetMember from, std::span<const std::byte> b
 
 std::expected<void, std::string> QuorumWatch::Shared::count_losses() {
   if (const auto done = votes->dispatch(); !done) return done;
-  if (std::exchange(losses, votes->losses()) != losses) ++standing;
+  if (std::exchange(losses, votes->losses()) == losses) return {};
+  ++standing;
+  ++gaps;
   return {};
 }
 
@@ -215,7 +219,8 @@ std::expected<void, std::string> QuorumWatch::Shared::complete() {
                               .partner_member = partner && ring.has_member(*partner),
                               .standing = standing,
                               .slack = vote_slack(configuration, counted),
-                              .ring = name};
+                              .ring = name,
+                              .gaps = gaps};
   reported.digest = problem.empty() ? quorum_digest(what_decides(configuration, settings.sides)) : 0;
   reported.problem = problem;
   reported.trouble = quorum_trouble(configuration, counted);
