@@ -4,7 +4,7 @@ hapair_library(hapair_test_world UNITY OPTIMISED
   ALONE advice.cc combination.cc history.cc judge.cc schedule_repair.cc service_demand.cc
         schedule_notices.cc schedule_quorum.cc schedule_rails.cc schedule_rare.cc world_node.cc world_poison.cc
   SOURCES world.cc world_disk_beats.cc world_disks.cc world_fence.cc world_leap.cc world_mailbox.cc world_node.cc world_poison.cc world_quorum.cc world_rails.cc world_troubles.cc
-          world_copies.cc replicated_disk.cc schedule_combined.cc combination.cc checker_old_mounts.cc checker_only_copy.cc checker_stays_off.cc
+          world_copies.cc replicated_disk.cc schedule_combined.cc combination.cc checker_old_mounts.cc checker_only_copy.cc checker_consent.cc checker_stays_off.cc
           world_signs.cc reserved_disks.cc schedule_signs.cc world_truth.cc configuration.cc fence_room.cc advice.cc schedule_room.cc checker_loops.cc checker_survivor.cc
           pacemaker_model.cc schedule.cc schedule_bad_writes.cc schedule_cluster.cc schedule_draw.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc
           schedule_disks.cc schedule_operations.cc schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc

@@ -59,6 +59,7 @@ std::unique_ptr<Checker> survivor_checker();  // a split leaves a node on, and o
 std::unique_ptr<Checker> returning_partner_checker();
 std::unique_ptr<Checker> old_mount_checker();
 std::unique_ptr<Checker> only_copy_checker();
+std::unique_ptr<Checker> consent_checker();
 std::unique_ptr<Checker> stays_off_checker();
 std::unique_ptr<Checker> one_owner_checker();       // no pool has resources started on both nodes
 std::unique_ptr<Checker> one_writer_checker();      // no disk is in use on both nodes

@@ -61,7 +61,10 @@ class Epochs final : public Checker {
       const PoolName& pool = world.plan(i).name;
       const agent::PoolDurable* was = entry_of(before, pool);
       const agent::PoolDurable* is = entry_of(world.disk(node), pool);
-      if (was == nullptr || is == nullptr || is->epoch >= was->epoch) continue;
+      if (was == nullptr || is == nullptr) continue;
+      if (is->released && !was->released && world.writes_to(node, i))
+        world.violation(fmt::format("{} releases {}, whose disk it has in use", world.name(node), pool.view()));
+      if (is->epoch >= was->epoch) continue;
       world.violation(fmt::format("the disk of {} went back from epoch {} to {} of {}", world.name(node),
                                   was->epoch.value(), is->epoch.value(), pool.view()));
     }

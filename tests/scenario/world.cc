@@ -102,6 +102,7 @@ World::World(const WorldOptions& options)
   checkers_.push_back(one_writer_checker());
   checkers_.push_back(old_mount_checker());
   checkers_.push_back(only_copy_checker());
+  checkers_.push_back(consent_checker());
   checkers_.push_back(stays_off_checker());
   checkers_.push_back(epoch_checker());
   checkers_.push_back(block_order_checker());

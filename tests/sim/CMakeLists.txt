@@ -27,6 +27,7 @@ set_tests_properties(sim.usage sim.mutants_can_be_made PROPERTIES LABELS scenari
 # One target a mutant, none of them in `all`. Its mutated source comes before the library that has the right one, so the linker
 # takes every symbol of that file from the mutant.
 file(GLOB mutants CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/mutants/*.mutant)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${mutants})  # each names its source file
 foreach(mutant ${mutants})
   get_filename_component(name ${mutant} NAME_WE)
   file(STRINGS ${mutant} source REGEX "^file: " LIMIT_COUNT 1)

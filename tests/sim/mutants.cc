@@ -64,6 +64,39 @@ std::string what_of(const std::string& printed) {
   return at == std::string::npos ? "" : printed.substr(at + 3, end - at - 3);
 }
 
+// `program` is below the folder tests of the build.
+Ended simulate(const std::string& program, std::uint64_t first, std::uint64_t runs, unsigned jobs) {
+  return call(fmt::format("'{}/tests/{}' --first {} --runs {} --jobs {} --no-quiet --brief", HAPAIR_BUILD, program,
+                          first, runs, jobs));
+}
+
+// A seed proves nothing if the unchanged code fails it too.
+bool find_mutant(const Mutant& mutant, unsigned jobs) {
+  const std::string program = "simulator/mutants/sim-" + mutant.name;
+  std::uint64_t first = mutant.seed;
+  Ended ran = first == 0 ? Ended() : simulate(program, first, 1, 1);
+  if (!run_of(ran.printed)) {
+    first = mutant.combined ? world::kFirstCombinedSeed : 1;
+    ran = simulate(program, first, mutant.within, jobs);
+  }
+  const std::optional<std::uint64_t> run = run_of(ran.printed);
+  const std::uint64_t seed = first + run.value_or(1) - 1;
+  if (run && simulate("sim", seed, 1, 1).status == 0) {
+    fmt::print("{:<32} found by {} seed {}: {}\n", mutant.name, seed == mutant.seed ? "its" : "the NEW", seed,
+               what_of(ran.printed));
+    return true;
+  }
+  if (run) {
+    fmt::print("{:<32} UNDECIDED: the unchanged code also fails the seed {}\n", mutant.name, seed);
+  } else if (ran.status == 0) {
+    fmt::print("{:<32} SURVIVES {} runs. {} ({}; the rule: {})\n", mutant.name, mutant.within, mutant.mistake,
+               mutant.file, mutant.rule);
+  } else {
+    fmt::print("{:<32} COULD NOT BE RUN\n{}\n", mutant.name, ran.printed);
+  }
+  return false;
+}
+
 }  // namespace
 
 std::expected<std::vector<Mutant>, std::string> read_mutants() {
@@ -74,6 +107,7 @@ std::expected<std::vector<Mutant>, std::string> read_mutants() {
     auto head = head_of(in);
     Mutant mutant{entry.path().stem(), head["file"], head["mistake"], head["rule"], number_of(head["within"])};
     mutant.combined = head["seeds"] == "combined";
+    mutant.seed = number_of(head["seed"]);
     if (mutant.file.empty() || mutant.mistake.empty() || mutant.rule.empty() || mutant.within == 0) {
       return std::unexpected(entry.path().string() + ": its head must have file, mistake, rule and within (runs)");
     }
@@ -96,19 +130,7 @@ bool find_mutants(const std::vector<Mutant>& mutants, unsigned jobs) {
   }
   std::size_t found = 0;
   for (const Mutant& mutant : mutants) {
-    const Ended ran = call(
-        fmt::format("'{}/tests/simulator/mutants/sim-{}' --first {} --runs {} --jobs {} --no-quiet --brief",
-                    HAPAIR_BUILD, mutant.name, mutant.combined ? world::kFirstCombinedSeed : 1, mutant.within, jobs));
-    const std::optional<std::uint64_t> run = run_of(ran.printed);
-    if (run) {
-      ++found;
-      fmt::print("{:<28} found in run {:>4} of {:>4}: {}\n", mutant.name, *run, mutant.within, what_of(ran.printed));
-    } else if (ran.status == 0) {
-      fmt::print("{:<28} SURVIVES {} runs. {} ({}; the rule: {})\n", mutant.name, mutant.within, mutant.mistake,
-                 mutant.file, mutant.rule);
-    } else {
-      fmt::print("{:<28} COULD NOT BE RUN\n{}\n", mutant.name, ran.printed);
-    }
+    found += find_mutant(mutant, jobs) ? 1U : 0U;
     std::fflush(stdout);
   }
   fmt::print("{} of {} mutants found\n", found, mutants.size());

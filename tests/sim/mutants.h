@@ -15,6 +15,8 @@ struct Mutant {
   std::string rule;          // that it breaks
   std::uint64_t within = 0;  // runs
   bool combined = false;     // "seeds: combined": the runs begin at kFirstCombinedSeed
+  // The seed that last found it; 0 if there is none. It is tried before the search, which can take many minutes.
+  std::uint64_t seed = 0;
 };
 // By their names; the error is a sentence about the folder or a file.
 std::expected<std::vector<Mutant>, std::string> read_mutants();

@@ -10,6 +10,6 @@ hapair_test(agent_core_classes_test UNITY
   SOURCES devices/device_state_test.cc fencing/fence_history_test.cc fencing/fence_rule_test.cc
           lease/lease_manager_test.cc node/inhibition_set_test.cc
           ownership/ownership_store_test.cc partner/partner_ownership_test.cc partner/partner_tracker_test.cc
-          partner/publisher_test.cc placement/placement_test.cc placement/planned_moves_test.cc
+          partner/publisher_test.cc partner/stored_proof_test.cc placement/placement_test.cc placement/planned_moves_test.cc
           pool/pool_failures_test.cc pool/pool_machine_test.cc
   LINKS hapair_agent_core)
