@@ -24,6 +24,7 @@ class Checker {
   Checker& operator=(const Checker&) = delete;
 
   virtual void on_action(World& /*world*/, NodeIndex /*node*/, const agent::RunResource& /*action*/) {}
+  virtual void on_record(World& /*world*/, NodeIndex /*node*/, const agent::Record& /*record*/) {}
   virtual void on_round(World& /*world*/, NodeIndex /*asker*/) {}
   virtual void on_switched_off(World& /*world*/, NodeIndex /*victim*/) {}  // by a fence device
   virtual void on_switched_on(World& /*world*/, NodeIndex /*node*/) {}

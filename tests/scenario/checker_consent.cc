@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
 #include "tests/scenario/checker.h"
 #include "tests/scenario/world.h"
@@ -13,27 +14,25 @@ namespace {
 class Consent final : public Checker {
  public:
   void on_published(World& /*world*/, NodeIndex node, const ccm::AgentBlockLayout& block) override {
-    published_.at(node) = {block.agent_life, block.serial};
+    for (std::optional<Status>& question : questions_.at(node)) {
+      if (!question) question = Status{block.agent_life, block.serial};
+    }
   }
 
   void on_told(World& /*world*/, NodeIndex node, const ccm::AgentBlockLayout& block, bool /*notice*/) override {
     received_.at(1 - node) = {block.agent_life, block.serial};
   }
 
-  void after_event(World& world) override {
-    for (; read_ < world.told().size(); ++read_) {
-      const Told& told = world.told()[read_];
-      for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
-        const std::string& text = told.record.text;
-        if (!text.starts_with(world.plan(pool).name.text() + ":")) continue;
-        Status& question = questions_.at(told.node).at(pool);
-        if (text.contains(" -> asking:")) question = published_.at(told.node);
-        const Status& received = received_.at(told.node);
-        if (text.contains("asking -> acquiring: the partner confirmed") &&
-            (received.run_id != question.run_id || received.serial < question.serial))
-          world.violation(fmt::format("{} takes {} by consent, but its partner has not received the question",
-                                      world.name(told.node), world.plan(pool).name.view()));
-      }
+  void on_record(World& world, NodeIndex node, const agent::Record& record) override {
+    for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
+      if (!record.text.starts_with(world.plan(pool).name.text() + ":")) continue;
+      std::optional<Status>& question = questions_.at(node).at(pool);
+      if (record.text.contains(" -> asking:")) question.reset();
+      if (!record.text.contains("asking -> acquiring: the partner confirmed")) continue;
+      const Status& received = received_.at(node);
+      if (!question || received.run_id != question->run_id || received.serial < question->serial)
+        world.violation(fmt::format("{} takes {} by consent, but its partner has not received the question",
+                                    world.name(node), world.plan(pool).name.view()));
     }
   }
 
@@ -44,10 +43,9 @@ class Consent final : public Checker {
   };
 
   // By the node that has published the status.
-  std::array<Status, World::kNodes> published_{};
   std::array<Status, World::kNodes> received_{};
-  std::array<std::array<Status, kAllPools>, World::kNodes> questions_{};
-  std::size_t read_ = 0;
+  // The first status after the node has begun to ask; empty until that is published.
+  std::array<std::array<std::optional<Status>, kAllPools>, World::kNodes> questions_{};
 };
 
 }  // namespace

@@ -340,6 +340,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   for (agent::Record& record : output.records) {
     taken_alone_ |= record.kind == "taken-alone";
     verify_quorum_wait(index, record);
+    for (const auto& checker : checkers_) checker->on_record(*this, index, record);
     told_.push_back({index, std::move(record)});
   }
   if (output.reply) reply_ = std::move(output.reply);
