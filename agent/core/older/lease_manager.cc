@@ -7,6 +7,7 @@
 #include "agent/core/arbiter/lease.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/older/cancelling_proof.h"
 
 namespace hapair::agent {
 namespace {
@@ -91,8 +92,7 @@ void LeaseManager::finish_cancellation(PoolIndex pool) {
   const PartnerPool* theirs = view_.partner.pool(pool);
   const bool agreed = theirs != nullptr && !theirs->armed && holds_nothing(*theirs) &&
                       view_.partner.has_seen(leases_[pool].cancel_serial);
-  const bool gone = view_.partner.proven_down() && !view_.partner.proof().is_from(ProofSource::shutdown);
-  if (!agreed && !gone) return;
+  if (!agreed && !proof_cancels_leases(view_.partner)) return;
   PoolDurable& record = store_.edit(pool);
   record.leased = false;
   // Before it was fenced, the partner may have taken the pool without this node's knowledge. Its record must not win.

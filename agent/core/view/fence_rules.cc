@@ -6,6 +6,7 @@
 
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/older/cancelling_proof.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/view/engine_state.h"
 #include "heartbeat/verdict.h"
@@ -153,7 +154,7 @@ bool FenceRules::wants_power_state(Instant now) const {
 bool FenceRules::lacks_proof() const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     // With an older partner, a proof also cancels the expired lease of a pool.
-    if (view_.pools[i].awaits_lease() && view_.store.leased(i) && !view_.partner.proven_down()) return true;
+    if (view_.pools[i].awaits_lease() && view_.store.leased(i) && !proof_cancels_leases(view_.partner)) return true;
     if (view_.write_holds.depends_on_partner(i) ||
         (view_.pools[i].in(PoolState::fencing) && view_.proof_for(i) == nullptr))
       return true;
