@@ -17,10 +17,11 @@ from world.world import check_machine
 SKIPPED = 77
 
 
-def parse(usage, cases, short, argv):
+def parse(usage, cases, short, argv, more_flags=()):
     """`usage`: the program's own text, whose first line is its usage; `short`: what --short plays of the `cases`."""
     def add(parser):
-        parser.add_argument("--short", action="store_true")
+        for flag in ("--short", *more_flags):
+            parser.add_argument(flag, action="store_true")
         parser.add_argument("--case", action="append", choices=cases, dest="cases")
         parser.add_argument("--json")
         parser.add_argument("--keep", action="store_true")

@@ -1,4 +1,4 @@
-"""usage: tests/interop/run quorum [--short] [--case C]... [--json FILE] [--keep]
+"""usage: tests/interop/run quorum [--short] [--defaults] [--case C]... [--json FILE] [--keep]
 
 Arbiter corosync on real parts: two nodes in namespaces, each serving a pool over iSCSI to a client that never stops writing; a real
 Corosync with corosync-qdevice on each, corosync-qnetd on a third, a watchdog, no fence device and no shared disk but the pools' own. A
@@ -13,6 +13,7 @@ watcher looks at mounts, addresses and open disks of both all the time, from out
   pause      every process of alpha but its process 1 is stopped (SIGSTOP): its watchdog ends it, and only then beta takes its pool
 
   --short      partition, device and corosync
+  --defaults   Corosync's default timeouts and the times of hapair init, in place of shorter ones
   --case C     only this one (may be given again)
   --json FILE  the result, as JSON
   --keep       keep logs and records in /var/tmp/hapair-quorum.kept
@@ -37,7 +38,9 @@ from world.layout import NODES, POOLS, WorldError, now_ns  # noqa: E402
 
 CASES = ("partition", "tie", "moves", "device", "corosync", "pause")
 SHORT = ("partition", "device", "corosync")
-PATIENCE_S = 150
+PATIENCE_S = 200
+SHORT_TIMES = QuorumTimes(lease=6000, watchdog=2000)
+DEFAULT_TIMES = QuorumTimes(lease=20000, watchdog=5000, stop=4000, token=3000, device=10000, sync=30000)
 LOSER, WINNER, POOL = split.LOSER, split.WINNER, split.POOL
 
 
@@ -86,6 +89,12 @@ class Story(split.Story):
                   lambda: all("including the quorum device" in self.pair.quorum(node) for node in NODES))
         super().well()
 
+    def expect_late_quorum(self, node, since, wanted):
+        """A late quorum delays a fence, so an ordinary change of the ring must not count as one."""
+        waits = [record for record in self.pair.records_since(node, since) if self.begins_wait(record)]
+        self.expect(waits and (waits[-1]["fields"]["late"] == "true") == wanted,
+                    f"{node} has {'got quorum late' if wanted else 'kept its quorum'}")
+
     def heal(self):
         self.pair.join()
         for node in NODES:
@@ -124,6 +133,7 @@ class Story(split.Story):
                     f"{WINNER}'s lease was over before {LOSER} took its pool")
         self.expect([record["fields"]["permit"] for record in permits] == ["expired"], f"{LOSER} took it by a permit of kind expired")
         self.expect(not self.pair.changes_since(since, POOL), f"{LOSER} went on with its own pool")
+        self.expect_late_quorum(LOSER, since, False)
         self.heal()
         self.wait("pool-b is back at its home", lambda: self.pair.holder(pool="pool-b")[0] == WINNER)
         self.well()
@@ -138,6 +148,7 @@ class Story(split.Story):
         records = {node: self.pair.records_since(node, since) for node in NODES}
         self.timeline(since)
         self.one_side_at_a_time(since, records[WINNER])
+        self.expect_late_quorum(WINNER, since, True)
         self.heal()
         self.wait_for_giveback()
 
@@ -174,10 +185,10 @@ class Story(split.Story):
 
 
 def main(argv):
-    options = story_run.parse(__doc__, CASES, SHORT, argv)
+    options = story_run.parse(__doc__, CASES, SHORT, argv, ["--defaults"])
 
     def make():
-        pair = QuorumWorld(options, options.build_folder, QuorumTimes(lease=6000, watchdog=2000))
+        pair = QuorumWorld(options, options.build_folder, DEFAULT_TIMES if options.defaults else SHORT_TIMES)
         return pair, Story(pair)
     return story_run.run("quorum", options, make)
 

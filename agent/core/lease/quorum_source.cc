@@ -71,7 +71,10 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck&
       .since = now, .standing = check.standing, .slack = check.slack, .ring = check.ring, .newest = check.began};
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
-           msg::QuorumWaitStarted{check.ring, wait_for(check.slack, partner_leases_.terms(pool))});
+           msg::QuorumWaitStarted{.ring = check.ring,
+                                  .wait = wait_for(check.slack, partner_leases_.terms(pool)),
+                                  .late = partner_may_fence_until_ > now,
+                                  .fences = config_.policy.fences});
 }
 
 void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transition& row) {

@@ -185,9 +185,10 @@ Message QuorumWaitStarted::render(const Names& names) const {
       Severity::notice,
       "vigil",
       fmt::format(
-          "{}: this node has quorum without {} (Corosync ring {}); if that lasts, its lease expires within {:.0f} ms",
-          names.pool, names.partner, ring, ms_of(wait)),
-      {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}}};
+          "{}: this node has quorum without {} (Corosync ring {}); if that lasts, its lease expires within {:.0f} ms{}",
+          names.pool, names.partner, ring, ms_of(wait),
+          late && fences ? ". It may have had quorum first, so a fence waits until its own would have ended" : ""),
+      {{"wait_ms", fmt::format("{:.0f}", ms_of(wait))}, {"late", late ? "true" : "false"}}};
 }
 
 Message QuorumWaitBroken::render(const Names& names) const {

@@ -116,6 +116,8 @@ struct QuorumBack {
 struct QuorumWaitStarted {
   std::string_view ring{};
   Duration wait{};
+  bool late = false;  // the partner may have had quorum first
+  bool fences = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
