@@ -96,6 +96,7 @@ constexpr auto kTroubles = std::to_array<RepairEvent>({
      }},
     {Act::Sort::fault, "survivor's hapaird restarts",
      [](Survivor s) {
+       if (s.pool == 1) s.world.lengthen_lease(s.node);
        s.world.kill_agent(s.node);
        s.world.advance(milliseconds(500));
        s.world.start_agent(s.node);

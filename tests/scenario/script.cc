@@ -243,6 +243,7 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"resume", [](World& w, NodeIndex n) { w.resume(n); }},
       {"kill-agent", [](World& w, NodeIndex n) { w.kill_agent(n); }},
       {"start-agent", [](World& w, NodeIndex n) { w.start_agent(n); }},
+      {"lengthen-lease", [](World& w, NodeIndex n) { w.lengthen_lease(n); }},
       {"stop-agent", [](World& w, NodeIndex n) { w.stop_agent(n); }},
       {"hang-agent", [](World& w, NodeIndex n) { w.hang_agent(n); }},
       {"wake-agent", [](World& w, NodeIndex n) { w.wake_agent(n); }},

@@ -418,6 +418,10 @@ void World::start_agent(NodeIndex index) {
   agent::ChangePools active = node.configuration.active(plans_);
   config.pools = std::move(active.pools);
   config.policy = options_.policy;
+  if (longer_lease_.at(index) && config.policy.lease > Duration{}) {
+    config.policy.lease += seconds(3);
+    config.policy.lease_stop += seconds(6);
+  }
   config.policy.fence_delay = options_.fence_delays[index];
   config.policy.fence_acting = room_.start_agent(index);
   configure_signs(index, config);

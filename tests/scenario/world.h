@@ -151,6 +151,8 @@ class World {
   void resume(NodeIndex node);
   void kill_agent(NodeIndex node);
   void start_agent(NodeIndex node);
+  // The node's next hapaird has longer lease times.
+  void lengthen_lease(NodeIndex node) { longer_lease_.at(node) = true; }
   void terminate_agent(NodeIndex node);  // as for a restart: it hands over only if its partner can take the pools
   void stop_agent(NodeIndex node);       // politely: it hands over and says goodbye
   void hang_agent(NodeIndex node);
@@ -726,6 +728,7 @@ class World {
   std::optional<NodeIndex> vote_;  // of the device, where the two are in rings of their own
   std::uint64_t rings_ = 0;
   std::uint64_t standings_ = 0;
+  std::array<bool, 2> longer_lease_{};
   Load load_;
   bool link_up_ = true;
   bool network_up_ = true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/arbiter/lease.h"
 #include "agent/core/messages/lease_messages.h"
 
 namespace hapair::agent {
@@ -42,7 +43,14 @@ void LeaseDriver::bar_addresses(Instant now, PoolIndex pool) {
 msg::LeaseProblem LeaseDriver::problem(Instant now, PoolIndex pool) const {
   if (view_.basis.enabled() && !view_.basis.has_watchdog()) return {LeaseCause::no_watchdog};
   const LeaseCause cause = view_.agreement.withdrawn().value_or(LeaseCause::not_renewed);
-  return cause == LeaseCause::not_renewed ? view_.source().renewal_problem(now, pool) : msg::LeaseProblem{cause};
+  // Other times in the configuration keep no lease from being renewed.
+  const std::optional<LeaseTerms>& promised = view_.store.wanted().pair.bound;
+  const bool only_overdue = cause == LeaseCause::terms_changed && promised && view_.node_lease.in_use() &&
+                            view_.basis.applied_terms().within(*promised) &&
+                            !other_mailbox(promised->arbiter, view_.basis.digest()) &&
+                            now >= view_.node_lease.overdue_at();
+  return cause == LeaseCause::not_renewed || only_overdue ? view_.source().renewal_problem(now, pool)
+                                                          : msg::LeaseProblem{cause};
 }
 
 void LeaseDriver::log_state(Instant now, PoolIndex pool) {

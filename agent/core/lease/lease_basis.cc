@@ -31,20 +31,42 @@ void LeaseBasis::feed_until(std::optional<Instant> until) {
   out_.send(*requested_);
 }
 
-Duration LeaseBasis::duration() const {
+Duration LeaseBasis::configured_duration() const {
   return config_.policy.lease.count() > 0 ? config_.policy.lease : kFallbackLease;
 }
 
-Duration LeaseBasis::grace() const { return lease_grace(config_.policy.lease_stop, config_.policy.watchdog_timeout); }
+Duration LeaseBasis::configured_feeding() const {
+  return configured_duration() + lease_grace(config_.policy.lease_stop, config_.policy.watchdog_timeout);
+}
+
+// How much sooner the feeding must end to keep the promise. Zero if a slower watchdog leaves no room for a lease.
+std::chrono::milliseconds LeaseBasis::excess() const {
+  const std::optional<LeaseTerms>& promised = store_.wanted().pair.bound;
+  if (!promised) return {};
+  const LeaseTerms wanted = terms();
+  const auto excess = std::max(wanted.over - promised->over, wanted.fed - promised->fed);
+  const bool has_room = wanted.fed - excess >= std::min<Duration>(configured_duration(), promised->fed);
+  return excess.count() > 0 && has_room ? excess : std::chrono::milliseconds();
+}
+
+Duration LeaseBasis::duration() const {
+  return std::min<Duration>(configured_duration(), configured_feeding() - excess());
+}
+
+Duration LeaseBasis::grace() const { return configured_feeding() - excess() - duration(); }
+
+LeaseTerms LeaseBasis::applied_terms() const {
+  return {.over = lease_over() - excess(), .fed = terms().fed - excess(), .arbiter = digest()};
+}
 
 LeaseTerms LeaseBasis::terms() const {
-  const auto fed = std::chrono::ceil<std::chrono::milliseconds>(duration() + grace());
+  const auto fed = std::chrono::ceil<std::chrono::milliseconds>(configured_feeding());
   return {.over = lease_over(), .fed = std::min(fed, lease_over()), .arbiter = digest()};
 }
 
 std::chrono::milliseconds LeaseBasis::lease_over() const {
   if (!enabled_ || !preconditions_.watchdog) return {};
-  return std::chrono::ceil<std::chrono::milliseconds>(duration() + grace() + preconditions_.bound);
+  return std::chrono::ceil<std::chrono::milliseconds>(configured_feeding() + preconditions_.bound);
 }
 
 bool LeaseBasis::keeps_promise(PoolIndex pool) const {

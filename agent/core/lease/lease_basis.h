@@ -27,10 +27,14 @@ class LeaseBasis {
 
   // True if the configured arbiter grants leases.
   [[nodiscard]] bool enabled() const { return enabled_; }
+  // The lease, and how long the watchdog is fed after its end. Longer times in the configuration apply only after the
+  // partner has cancelled this node's earlier promise.
   [[nodiscard]] Duration duration() const;
-  // How long the watchdog is fed after the lease's end.
   [[nodiscard]] Duration grace() const;
+  // What the configuration would promise.
   [[nodiscard]] LeaseTerms terms() const;
+  // What duration() and grace() amount to.
+  [[nodiscard]] LeaseTerms applied_terms() const;
   // The longest time from a committed claim until this node has stopped the pool or was reset; zero without leases.
   [[nodiscard]] std::chrono::milliseconds lease_over() const;
   // Identifies the arbiter; zero while it is unknown.
@@ -47,6 +51,10 @@ class LeaseBasis {
   [[nodiscard]] bool keeps_promise(PoolIndex pool) const;
 
  private:
+  [[nodiscard]] Duration configured_duration() const;
+  [[nodiscard]] Duration configured_feeding() const;
+  [[nodiscard]] std::chrono::milliseconds excess() const;
+
   const EngineConfig& config_;
   Outbox& out_;
   const OwnershipStore& store_;

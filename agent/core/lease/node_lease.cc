@@ -31,7 +31,7 @@ void NodeLease::on_check(Instant now, Instant began) {
 
 // The partner may have taken a pool, unseen by this node, before it lost power. Its record must not win.
 void NodeLease::on_power_off(Instant now, Instant began) {
-  if (stores_claims() && now >= until() - basis_.duration() + basis_.lease_over()) {
+  if (stores_claims() && now >= until() - basis_.duration() + basis_.applied_terms().over) {
     for (PoolIndex i = 0; i < entries_.size() && !epochs_raised_; ++i) {
       // A pool with held writes resumes only by the witness, and must notice a takeover.
       if (binds(i) && possesses(i) && !view_.copies.held(i))
@@ -44,7 +44,8 @@ void NodeLease::on_power_off(Instant now, Instant began) {
 }
 
 bool NodeLease::renew(Instant now, Instant began) {
-  const bool keeps_time = !bound() || (basis_.has_watchdog() && basis_.terms().within(*store_.wanted().pair.bound));
+  const bool keeps_time =
+      !bound() || (basis_.has_watchdog() && basis_.applied_terms().within(*store_.wanted().pair.bound));
   if (revoked() || !keeps_time) return false;
   if (!stores_claims() && bound() && !waived() && now >= until()) {
     if (!has_given_up_all()) return false;
@@ -90,7 +91,8 @@ void NodeLease::follow_revocation(Instant now) {
   obeyed_ = std::exchange(revoked_by_, std::nullopt);
   if (!bound()) return;
   partner_.on_overruled(now);
-  until_ = Instant();
+  // Without a lease in this boot there is none to end, and pools that are still being probed would starve the watchdog.
+  if (until_ || basis_.inherited_deadline()) until_ = Instant();
   checked_at_.reset();
   begin_again(now);
 }

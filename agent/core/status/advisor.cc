@@ -123,6 +123,14 @@ NodeReason lapsed_lease_reason(const EngineState& view, PoolIndex pool) {
   if (!ready || !view.node_lease.needs_power_readings(now) || view.node_lease.allows_permit(now, pool) ||
       view.partner.responds() || view.inhibitions.bars(pool))
     return {};
+  if (const auto& promised = view.store.wanted().pair.bound;
+      promised && !view.basis.applied_terms().within(*promised)) {
+    return {fmt::format("{} is not started: this node's watchdog is slower than {} expects", name_of(view, pool),
+                        view.config.partner.view()),
+            fmt::format("restore ccm.watchdog.timeout_ms and reboot; or verify that {0} is powered off, then run here: "
+                        "hapair confirm-down {0}",
+                        view.config.partner.view())};
+  }
   return {fmt::format("{} is not started: this node has no lease, because {}", name_of(view, pool),
                       view.out.render(view.source().renewal_problem(now, pool))),
           fmt::format(
@@ -205,12 +213,18 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
   if ((state == NodeState::isolated || state == NodeState::joining) && undecided && !view.partner.responds() &&
       !view.partner.proven_down()) {
     const std::string_view first = view.inhibitions.in_standby() ? "hapair standby off; then " : "";
-    return {
-        fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
-                    heartbeat::text_of(view.partner.verdict())),
-        view.config.policy.fences && !view.fence.devices_broken()
-            ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
-            : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner, first)};
+    const std::string why = fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
+                                        heartbeat::text_of(view.partner.verdict()));
+    const Instant now = view.lifecycle.last_step();
+    const LastContact& contact = view.partner.contact();
+    if (contact.alone() && now < contact.wait_ends() && view.partner_leases.node_armed() &&
+        view.node_lease.fresh(now) && !view.source().partner_is_member() &&
+        std::ranges::all_of(pools, [&view](PoolIndex pool) { return view.may_take_automatically(pool); }))
+      return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner)};
+    return {why, view.config.policy.fences && !view.fence.devices_broken()
+                     ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
+                     : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner,
+                                   first)};
   }
   for (const PoolIndex i : pools) {
     if (NodeReason reason = unserved_reason(view, i); !reason.empty()) return reason;
