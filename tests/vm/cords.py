@@ -47,7 +47,8 @@ class Cords(DrbdOutages):
         end_hapair(self.lab, self.pool.name)
         self.owner.must(f"sbd -d {DISK} create", LONG_S)
         self.lab.on_servers(lambda server: server.must(
-            f"echo SBD_DEVICE={DISK} >>/etc/default/sbd && systemctl enable sbd", LONG_S))
+            f"echo SBD_DEVICE={DISK} >>/etc/default/sbd && echo i6300esb >/etc/modules-load.d/watchdog.conf && "
+            "systemctl enable sbd", LONG_S))
         form_cluster(self.lab)
         load_cib(self.lab, cib)
         show(self.owner.must(f"sbd -d {DISK} dump", LONG_S))

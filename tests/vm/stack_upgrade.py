@@ -6,6 +6,7 @@ from functools import partial
 from pathlib import Path
 
 from early_boot import show
+from failure_lab import boot_options
 from install import expect
 from kernel import ROOT, output
 from recipe_lab import AGENT_FOLDER, HELPERS, add_agents
@@ -61,6 +62,9 @@ class UpgradeStory(Story):
 
 
 class ServerWithWatchdog(Server):
+    def boot_words(self, fabric):
+        return f"{super().boot_words(fabric)} {boot_options()}"
+
     def more_hardware(self):
         return [*super().more_hardware(), "-device", "i6300esb", "-action", "watchdog=reset"]
 
