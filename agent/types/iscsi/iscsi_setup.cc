@@ -148,6 +148,8 @@ class IscsiSetup final : public BlockSetup {
       commands.push_back(fmt::format("{} --op update --name {} --value {}", node, name, value));
     };
     update("node.session.iscsi.DefaultTime2Wait", "0");
+    // The new owner resets an open connection at once, but cannot hurry a redial. With a second path, give up early.
+    if (portals.size() == 1) update("'node.conn[0].timeo.noop_out_timeout'", "25");
     update("node.startup", "automatic");
     if (!resource.parameter("chap_file").empty() || !resource.parameter("incoming_username").empty()) {
       update("node.session.auth.authmethod", "CHAP");
