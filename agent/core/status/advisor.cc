@@ -218,7 +218,7 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
     const Instant now = view.lifecycle.last_step();
     const LastContact& contact = view.partner.contact();
     if (contact.alone() && now < contact.wait_ends() && view.partner_leases.node_armed() &&
-        view.node_lease.fresh(now) && !view.source().partner_is_member() &&
+        view.config.policy.has_mailbox && view.node_lease.fresh(now) && !view.source().partner_is_member() &&
         std::ranges::all_of(pools, [&view](PoolIndex pool) { return view.may_take_automatically(pool); }))
       return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner)};
     return {why, view.config.policy.fences && !view.fence.devices_broken()
