@@ -22,6 +22,13 @@ std::string unescaped_field(std::string_view field) {
   return text;
 }
 
+// The kernel leaves these in a name, where they would separate fields.
+std::string with_escaped_controls(std::string line) {
+  for (std::size_t at = 0; (at = line.find_first_of("\v\f\r", at)) != std::string::npos;)
+    line.replace(at, 1, line[at] == '\v' ? "\\013" : line[at] == '\f' ? "\\014" : "\\015");
+  return line;
+}
+
 }  // namespace
 
 std::optional<BlockDevice> MountEntry::device() const {
@@ -34,7 +41,7 @@ std::vector<MountEntry> read_mount_table(const std::string& process, const std::
   std::vector<MountEntry> mounts;
   std::ifstream table(proc + "/" + process + "/mountinfo");
   for (std::string line; std::getline(table, line);) {
-    std::istringstream fields(line);
+    std::istringstream fields(with_escaped_controls(line));
     std::string skipped;
     MountEntry mount;
     fields >> mount.id >> skipped >> mount.number >> skipped >> mount.point >> mount.options;
@@ -44,6 +51,7 @@ std::vector<MountEntry> read_mount_table(const std::string& process, const std::
     fields >> mount.type >> mount.source >> mount.super_options;
     mount.point = unescaped_field(mount.point);
     mount.source = unescaped_field(mount.source);
+    mount.super_options = unescaped_field(mount.super_options);
     mounts.push_back(std::move(mount));
   }
   return mounts;

@@ -26,10 +26,11 @@ hapair_library(hapair_agent_files UNITY
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 hapair_library(hapair_agent_file_actions UNITY
-  ALONE files/state_folder.cc filesystem/mount_action.cc
+  ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_point.cc
   SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
-          filesystem/mount_action.cc filesystem/mount_users.cc nfs/live_exports.cc nfs/nfs_server.cc
+          filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
+          filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
   LINKS PkgConfig::MOUNT fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)

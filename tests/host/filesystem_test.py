@@ -13,7 +13,8 @@ import unittest
 from pathlib import Path
 
 AGENT = Path(__file__).resolve().parents[2] / "resource-agents/filesystem"
-NOT_RUNNING = 7
+NOT_RUNNING, DEGRADED = 7, 190
+ROOTLESS = "setpriv --reuid=nobody --regid=nogroup --clear-groups unshare --map-root-user --mount"
 NEW_MOUNTS = 0x20000  # CLONE_NEWNS
 SHUT_DOWN, WITHOUT_FLUSH = 0x8004587d, 2  # the same for ext4 and XFS
 
@@ -51,6 +52,11 @@ class WithDisk(unittest.TestCase):
     def must(self, action, **more):
         self.assertEqual(self.act(action, **more), 0, self.said)
 
+    def share(self, folder):
+        run("mount", "--bind", folder, folder)
+        self.addCleanup(run, "umount", "--lazy", folder)
+        run("mount", "--make-shared", folder)
+
     def start_user(self, script):
         user = subprocess.Popen([sys.executable, "-c", f"import ctypes, os, signal, time\n{script}\n"
                                  "print(flush=True); time.sleep(1000)"], stdout=subprocess.PIPE)
@@ -86,6 +92,32 @@ class Actions(WithDisk):
         self.must("stop", directory=directory)
         self.assertNotIn(str(self.folder), Path("/proc/self/mountinfo").read_text())
 
+    def test_a_stop_ends_the_users_of_a_file_system_that_has_shut_down(self):
+        self.make_disk("xfs")
+        self.must("start")
+        user = self.start_user(f"os.chdir('{self.point}')")
+        with open(self.point / "file", "wb") as file:
+            fcntl.ioctl(file, SHUT_DOWN, struct.pack("I", WITHOUT_FLUSH))
+        self.must("stop")
+        self.assertEqual(user.wait(), -signal.SIGTERM)
+
+    def test_a_start_creates_the_missing_target_of_a_link(self):
+        self.make_disk()
+        self.point.symlink_to("missing/folder")
+        self.must("start")
+        self.must("monitor")
+        self.assertTrue((self.folder / "missing/folder").is_mount())
+        self.must("stop")
+        self.assertFalse((self.folder / "missing/folder").is_mount())
+
+    def test_an_ext4_with_errors_is_checked_or_else_reported(self):
+        run("debugfs", "-w", "-R", "set_super_value state 3", self.make_disk())
+        self.must("start", CRM_meta_timeout="1000")  # too short for a check
+        self.assertEqual(self.act("monitor"), DEGRADED)
+        self.assertIn("e2fsck -f", self.said)
+        for action in ("stop", "start", "monitor"):
+            self.must(action)
+
     def test_a_failed_mount_names_its_cause(self):
         self.make_disk()
         self.assertEqual(self.act("start", options="no_such_option"), 1)
@@ -116,11 +148,6 @@ class Actions(WithDisk):
         self.assertEqual([-user.wait() for user in users],
                          [signal.SIGTERM, signal.SIGTERM, signal.SIGKILL, signal.SIGTERM])
         self.assertEqual((other.poll(), self.point.is_mount(), bound.is_mount()), (None, False, False))
-
-    def share(self, folder):
-        run("mount", "--bind", folder, folder)
-        self.addCleanup(run, "umount", "--lazy", folder)
-        run("mount", "--make-shared", folder)
 
     def test_a_stop_ends_the_owner_of_a_socket_and_a_service_with_private_mounts(self):
         self.share(self.folder)
@@ -153,6 +180,105 @@ class Actions(WithDisk):
         run("mount", "--mkdir", "--rbind", devices, self.point / "dev")
         self.must("stop")
         self.assertEqual((self.point.is_mount(), (devices / "pts").is_mount()), (False, True))
+
+
+class OtherNamespaces(WithDisk):
+    def setUp(self):
+        super().setUp()
+        self.folder.chmod(0o755)
+        self.share(self.folder)
+        self.device = self.make_disk()
+        self.point.mkdir()
+        (self.folder / "other").mkdir()
+
+    def sandbox(self, command, script="true", then=""):
+        """The script runs in the test's folder, with the mount point in $0. `then` starts the process that stays."""
+        script += f"; exec {then} sh -c 'echo; exec sleep 1000'"
+        process = subprocess.Popen([*command.split(), "sh", "-ec", script, self.point], cwd=self.folder,
+                                   stdout=subprocess.PIPE)
+        self.addCleanup(lambda: (process.kill(), process.communicate()))
+        self.assertEqual(process.stdout.readline(), b"\n")
+        return process
+
+    def expect_free_after_stop(self, spared=(), ended=()):
+        self.must("stop")
+        os.close(os.open(self.device, os.O_RDONLY | os.O_EXCL))
+        self.assertEqual([process.wait(60) for process in ended], [-signal.SIGTERM] * len(ended))
+        self.assertEqual([process.poll() for process in spared], [None] * len(spared))
+
+    def test_sandboxes_keep_running_with_their_other_mounts(self):
+        self.must("start")
+        sandboxes = [self.sandbox(command, "mount -t tmpfs unrelated other; mount --mkdir --bind \"$0\" 'other/a\rb'")
+                     for command in ("unshare --mount", ROOTLESS)]
+        self.expect_free_after_stop(spared=sandboxes)
+        for process in sandboxes:
+            self.assertIn("unrelated", Path(f"/proc/{process.pid}/mounts").read_text())
+
+    def test_the_mount_point_keeps_its_files_and_attributes(self):
+        (self.point / "hidden").write_text("kept")
+        self.point.chmod(0o2750)
+        os.setxattr(self.point, "trusted.note", b"kept")
+        run("chattr", "+i", self.point)
+        self.addCleanup(run, "chattr", "-i", self.point)
+
+        def state():
+            return (run("lsattr", "-d", self.point), self.point.stat().st_mode, os.getxattr(self.point, "trusted.note"),
+                    (self.point / "hidden").read_text(), sorted(self.folder.iterdir()))
+        before = state()
+        self.must("start")
+        self.expect_free_after_stop(spared=[self.sandbox(ROOTLESS)])
+        self.assertEqual(state(), before)
+
+    def test_a_recursive_bind_mount_does_not_stay_in_a_service(self):
+        run("mount", "--mkdir", "-t", "tmpfs", "cache", self.folder / "other/cache")
+        service = self.sandbox("unshare --mount --propagation slave")
+        self.must("start")
+        run("mount", "--mkdir", "--rbind", self.folder / "other", self.point / "folder")
+        self.expect_free_after_stop(spared=[service])
+        self.assertTrue((self.folder / "other/cache").is_mount())
+
+    def test_a_covered_copy_is_detached_without_its_cover(self):
+        self.must("start")
+        service = self.sandbox("unshare --mount", "mount -t tmpfs cover .")
+        self.expect_free_after_stop(spared=[service])
+        self.assertIn("cover", Path(f"/proc/{service.pid}/mounts").read_text())
+
+    def test_users_are_ended_under_any_path(self):
+        self.must("start")
+        users = [self.sandbox(ROOTLESS, 'mount --bind "$0" other; ' + script)
+                 for script in ("cd other", "exec 3<other; umount --lazy other")]
+        users.append(self.start_user(
+            "import threading; ready = threading.Event()\n"
+            f"def work(): ctypes.CDLL(None).unshare({NEW_MOUNTS}); os.chdir('{self.point}'); ready.set(); os.read(\n"
+            "    os.pipe()[0], 1)\n"
+            "threading.Thread(target=work).start(); ready.wait()"))
+        self.expect_free_after_stop(spared=[self.sandbox(ROOTLESS)], ended=users)
+
+    def test_an_account_that_has_locked_its_own_copy_is_ended(self):
+        self.must("start")
+        nested = self.sandbox(ROOTLESS, 'mount --bind "$0" other', "unshare --map-root-user --mount")
+        self.expect_free_after_stop(spared=[self.sandbox(ROOTLESS)], ended=[nested])
+
+    def test_an_overlay_on_the_pool_is_detached(self):
+        self.must("start")
+        for name in ("one", "two"):
+            (self.point / name).mkdir()
+        container = self.sandbox(ROOTLESS, 'mount -t overlay -o lowerdir="$0/one:$0/two" layers other')
+        self.expect_free_after_stop(spared=[container])
+
+    def test_a_namespace_without_a_process_is_found(self):
+        self.must("start")
+        sandbox = self.sandbox("unshare --mount", 'mount --bind "$0" other')
+        with open(f"/proc/{sandbox.pid}/ns/mnt", "rb"):
+            sandbox.kill()
+            sandbox.wait()
+            self.expect_free_after_stop()
+
+    def test_an_interrupted_stop_is_completed(self):
+        self.must("start")
+        sandbox = self.sandbox(ROOTLESS)
+        run("umount", self.point)
+        self.expect_free_after_stop(spared=[sandbox])
 
 
 class SynchronousMount(WithDisk):

@@ -8,6 +8,7 @@ decides where a pool is promoted, hapair obeys. After each case: what crm_mon sa
   cut          alpha's cables are cut: one of the two is fenced, the other has both pools
   deaf         all of hapair's channels are cut, and none of Corosync's: hapair says that the partner is lost, and yields to Corosync
   agent        alpha's hapaird is killed and restarted: nothing moves
+  stopped      alpha's hapaird is stopped without maintenance mode: the demotion starts it, and nobody is fenced
   dead         alpha's hapaird is killed and nobody restarts it: its pool cannot be stopped, so alpha is fenced
   failure      a resource does not start on alpha: after two tries its pool is promoted on beta
   standby      crm_standby: alpha's pool is demoted there and promoted on beta
@@ -153,6 +154,23 @@ class Story:
     def agent(self):
         self.still("alpha's hapaird is killed", lambda: self.cluster.machines["alpha"].signal_program("hapaird", signal.SIGKILL))
 
+    def stopped(self):
+        """The nodes have no systemd. Their first process stays paused until systemctl is asked to start hapaird."""
+        since = self.cluster.now()
+        alpha = self.cluster.machines["alpha"]
+        systemctl = os.path.join(self.cluster.world.layout.programs, "systemctl")
+        with open(systemctl, "w", encoding="utf-8") as file:
+            file.write('#!/bin/sh\n[ "$*" = "start hapaird.service" ] && touch /run/start-asked\n')
+        os.chmod(systemctl, 0o755)
+        processes.send(alpha.pid, signal.SIGSTOP)
+        alpha.signal_program("hapaird", signal.SIGINT)
+        self.wait("the agent starts hapaird", lambda: os.path.exists(f"/proc/{alpha.pid}/root/run/start-asked"))
+        processes.send(alpha.pid, signal.SIGCONT)
+        os.unlink(systemctl)
+        self.wait("pool-a is served again", lambda: self.cluster.settled() and any(self.cluster.serves("pool-a", node) for node in NODES))
+        self.expect(not self.cluster.fenced_since(since), "nobody was fenced")
+        self.cluster.tool("crm_resource", "--cleanup")
+
     def dead(self):
         since = self.cluster.now()
         alpha = self.cluster.machines["alpha"]
@@ -229,7 +247,7 @@ class Story:
         self.expect(not watcher["blind_spots"], "; ".join(watcher["blind_spots"]) or "the watcher had no long gap across a move")
 
 
-CASES = ("move", "standby", "maintenance", "deaf", "agent", "failure", "dead", "crash", "hang", "cut")
+CASES = ("move", "standby", "maintenance", "deaf", "agent", "failure", "stopped", "dead", "crash", "hang", "cut")
 
 
 def parse(argv):

@@ -13,7 +13,8 @@ FAILURES = {
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
-DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split", "join": "busy join", "repair": "survivor"}
+DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off", "join": "busy join",
+                "repair": "survivor"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 CHAOS_SEEDS = {"": (2, 3, 4, 5), "linux-image-6.12-amd64": (1, 6, 7, 8)}  # by kernel

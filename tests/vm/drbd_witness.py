@@ -26,7 +26,7 @@ class WitnessLab(DrbdLab):
 
 class WitnessCases(DrbdCases):
     lab_class = WitnessLab
-    faults = ("mains", "witness-lost", "split", "hang", "busy", "survivor", "join")
+    faults = ("mains", "witness-lost", "split", "cut-off", "hang", "busy", "survivor", "join")
     procedures = ()
     init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
 
@@ -98,6 +98,27 @@ class WitnessCases(DrbdCases):
         self.set_replication(True)
         victim.must(f"ip route del {route}")
         self.expect_no_fence()
+
+    def cut_off(self, victim):
+        """It loses its links, its BMC and the witness, and returns after its partner has written to its pool."""
+        power, survivor = self.lab.power[victim], self.partner_of(victim)
+        boots, survivor_boots = power.boots, self.lab.power[survivor].boots
+
+        def isolate(on):
+            throttle(victim, "mailbox", int(on))
+            victim.set_ports(not on, "rail0", "rail1", "bmc")
+        power.stop_bmc()
+        self.measure("isolation", victim, lambda: isolate(True))
+        expect(power.boots == boots, f"{victim.node} has waited without a reset")
+        addresses = victim.must("ip -o address; ip -all netns exec ip -o address", LONG_S)
+        expect(self.pool_of(victim).address not in addresses, "it has taken its address down")
+        isolate(False)
+        wait(f"{victim.node} resets itself", lambda: power.boots > boots)
+        self.wait_alone(survivor)
+        power.start_bmc()
+        victim.wait_multi_user()
+        self.expect_no_fence()
+        expect(self.lab.power[survivor].boots == survivor_boots, f"{survivor.node} was not reset")
 
     def busy(self, victim):
         """Readers keep the kernel's storage threads running, and other services want the processor too."""

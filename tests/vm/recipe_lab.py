@@ -15,7 +15,7 @@ PACKAGES = ("kmod iproute2 procps psmisc busybox libibverbs1 librdmacm1 libsodiu
             "lvm2 xfsprogs nfs-kernel-server open-iscsi nvme-cli drbd-utils sg3-utils").split()
 MODULES = ("nfsd nfsv3 nfsv4 xfs crc32c_generic ipvlan veth tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod dm_mod drbd "
            "iscsi_target_mod target_core_iblock target_core_file configfs").split()
-DISKS = {"array": "400M", "replica": "16M", "volume": "16M", "lun": "16M", "namespace": "16M"}
+DISKS = {"array": "400M", "replica": "16M", "volume": "16M", "lun": "16M", "namespace": "16M", "faulty": "320M"}
 AGENT_FOLDER = "/usr/lib/ocf/resource.d/hapair"
 # The programs that the agents run, with their folders in a build.
 HELPERS = {"hapair-block": "block", "hapair-files": "files", "hapair-reserve": "reservation"}

@@ -5,6 +5,7 @@ import json
 import time
 
 from early_boot import show
+from filesystem_errors import check_file_system_errors
 from install import expect
 from machine import MachineError
 from recipe_lab import AGENT_FOLDER, CLIENT_ADDRESS, IN_CLIENT, start_machine
@@ -291,6 +292,8 @@ def scenario(lab, built, given):
     began = time.monotonic()
     machine = start_machine(lab, given.preset, given.release)
     show(f"the machine is up: {time.monotonic() - began:.0f} s")
+    if not given.case and not given.release:
+        check_file_system_errors(machine)
     config, connect_commands = set_up(machine)
     for resource in config["pools"][0]["resources"] if given.release else ():
         resource["type"] = resource["type"].replace("hapair:filesystem", "heartbeat:Filesystem")

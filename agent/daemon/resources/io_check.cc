@@ -40,6 +40,16 @@ bool forced_read_only(const Fd& fd, const MountEntry& mount) {
   return mount.type == "btrfs" || (::fsync(fd.get()) != 0 && (errno == EROFS || errno == EIO));
 }
 
+// On Linux 6.1, an ext4 that has aborted its journal still shows "rw". Removing an attribute that does not exist
+// changes nothing, but needs the journal. It would wait for a frozen file system, so it is tried only after an error.
+bool has_aborted(const Fd& fd, const MountEntry& mount) {
+  constexpr std::size_t kLargestBytes = 32;
+  const std::optional<BlockDevice> device = mount.type.starts_with("ext") ? mount.device() : std::nullopt;
+  if (!device || !mount.options.starts_with("rw") || !mount.super_options.starts_with("rw")) return false;
+  const auto errors = read_file("/sys/fs/ext4/" + device->kernel_name() + "/errors_count", kLargestBytes);
+  return errors && *errors != "0\n" && ::fremovexattr(fd.get(), "trusted.hapair.absent") != 0 && errno == EROFS;
+}
+
 // Reads the device directly, because an idle file system answers from its cache even if its disk is gone.
 std::expected<void, std::string> read_device(const std::string& device, dev_t number) {
   struct stat st{};
@@ -67,7 +77,7 @@ std::expected<void, std::string> check_io(const std::string& directory) {
     return std::unexpected(errno_text("the file system at " + directory + " has failed"));
   const std::optional<MountEntry> mount = answers ? mount_of(fd) : std::nullopt;
   if (!mount) return {};
-  if (forced_read_only(fd, *mount))
+  if (forced_read_only(fd, *mount) || has_aborted(fd, *mount))
     return std::unexpected("the file system at " + directory + " became read-only after an error");
   return read_device(mount->source, st.st_dev);
 }

@@ -1,5 +1,6 @@
 #include "agent/types/filesystem/mount_action.h"
 
+#include <endian.h>
 #include <fcntl.h>
 #include <libmount.h>
 #include <sys/ioctl.h>
@@ -8,27 +9,18 @@
 #include <unistd.h>
 #include <algorithm>
 #include <array>
-#include <csignal>
-#include <filesystem>
 #include <memory>
-#include <set>
+#include <tuple>
 #include "agent/base/os/text.h"
 #include "agent/types/files/changes.h"
-#include "agent/types/filesystem/mount_users.h"
+#include "agent/types/filesystem/mount_copies.h"
+#include "agent/types/filesystem/mount_point.h"
 #include "ccm/base/time.h"
 
 namespace hapair::files {
 namespace {
 
 using std::chrono::milliseconds;
-
-// A file system that has shut down answers nothing, not even for its own top.
-std::string real_mount_point(const std::string& directory) {
-  const std::filesystem::path given = directory.substr(0, directory.find_last_not_of('/') + 1);
-  std::error_code error;
-  const std::filesystem::path real = std::filesystem::canonical(given, error);
-  return error ? std::filesystem::weakly_canonical(given.parent_path(), error) / given.filename() : real;
-}
 
 // A chroot on the pool may have a recursive bind mount of /dev. Unmounting its children must not unmount the node's.
 void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
@@ -39,6 +31,17 @@ void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
       if (mount.peer_group == other.peer_group) ::mount(nullptr, mount.point.c_str(), nullptr, MS_PRIVATE, nullptr);
     }
   }
+}
+
+// The fields s_magic and s_state of the superblock of ext2, ext3 and ext4. They are in memory while it is mounted.
+bool is_marked_with_errors(const std::string& device) {
+  constexpr off_t kOffsetBytes = 1024 + 56;
+  constexpr std::uint16_t kMagic = 0xEF53;
+  constexpr std::uint16_t kHasErrors = 2;
+  std::array<std::uint16_t, 2> fields{};
+  const Fd disk(::open(device.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  return ::pread(disk.get(), fields.data(), sizeof fields, kOffsetBytes) > 0 && le16toh(fields[0]) == kMagic &&
+         (le16toh(fields[1]) & kHasErrors) != 0;
 }
 
 class PoolMount {
@@ -70,37 +73,49 @@ class PoolMount {
     Changes changes;
     drop_cached_blocks(changes);
     check_without_journal(changes);
-    changes.make_folder(directory_);
+    if (changes.ok()) repair_marked_errors();
+    changes.make_folder(real_mount_point(directory_));
     return changes.ok() ? mount() : result_of(changes.problem());
   }
 
-  OcfResult monitor() const { return {own_mounts().empty() ? OcfCode::not_running : OcfCode::success}; }
+  OcfResult monitor() const {
+    const std::vector<agent::MountEntry> mounts = own_mounts();
+    if (mounts.empty()) return {OcfCode::not_running};
+    if (!mounts.back().type.starts_with("ext") || !is_marked_with_errors(device_)) return {};
+    return {OcfCode::degraded, "the file system has errors; stop the pool, and run: e2fsck -f " + device_};
+  }
 
-  // The users get time to save their work.
-  OcfResult stop() {
-    constexpr Duration kGrace = std::chrono::seconds(3);
-    constexpr Duration kSearchInterval = milliseconds(250);
-    const Instant kill_at = clock_.now() + kGrace;
-    Instant search_at = clock_.now();
-    std::set<pid_t> asked;
+  // hapaird asks the kernel afterwards, and names any holder that is left.
+  OcfResult stop() const {
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
+    MountCopies copies(device_, real_mount_point(directory_), own_mounts());
+    Eviction eviction;
+    if (OcfResult unmounted = unmount(copies, eviction); !unmounted.ok()) return unmounted;
+    while (copies.free_disk(eviction)) {
+      if (!pause()) return result_of(device_ + " is still in use in another mount namespace");
+    }
+    return {};
+  }
+
+ private:
+  OcfResult unmount(const MountCopies& copies, Eviction& eviction) const {
+    constexpr Duration kSearchInterval = milliseconds(250);
+    Instant search_at = clock_.now();
     for (auto mounts = own_mounts(); !mounts.empty(); mounts = own_mounts()) {
       leave_outside_peers(mounts);
       const auto busy = std::ranges::find_if(
           mounts, [](const agent::MountEntry& mount) { return ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW) != 0; });
       if (busy == mounts.end()) continue;
       const std::string problem = errno_text("cannot unmount " + busy->point);
-      for (const pid_t pid : clock_.now() >= search_at ? users_of(mounts) : std::vector<pid_t>()) {
-        if (clock_.now() >= kill_at || asked.insert(pid).second)
-          ::kill(pid, clock_.now() >= kill_at ? SIGKILL : SIGTERM);
+      if (clock_.now() >= search_at) {
+        eviction.signal(copies.users({busy, mounts.end()}));
+        search_at = clock_.now() + kSearchInterval;
       }
-      if (clock_.now() >= search_at) search_at = clock_.now() + kSearchInterval;
       if (!pause()) return result_of(problem);
     }
     return {};
   }
 
- private:
   [[nodiscard]] bool pause() const {
     constexpr useconds_t kPauseUs = 10'000;
     return clock_.now() < deadline_ && ::usleep(kPauseUs) == 0;
@@ -139,6 +154,13 @@ class PoolMount {
     if (!changes.ok() || (type_ != "ext2" && type_ != "jfs" && type_ != "vfat" && type_ != "exfat")) return;
     Child fsck({"fsck", "-t", type_, "-p", device_});
     if (const auto checked = fsck.wait(); fsck.exit_status() != kCorrected) changes.check(checked);
+  }
+
+  // A full check can take hours, so it is cancelled with SIGTERM. The monitor reports any errors that are left.
+  void repair_marked_errors() const {
+    const auto limit = std::chrono::duration_cast<std::chrono::seconds>((deadline_ - clock_.now()) / 3);
+    if (limit.count() <= 0 || (type_ != "ext3" && type_ != "ext4") || !is_marked_with_errors(device_)) return;
+    std::ignore = Child({"timeout", "--foreground", std::to_string(limit.count()), "e2fsck", "-p", device_}).wait();
   }
 
   [[nodiscard]] OcfResult mount() const {
