@@ -13,7 +13,9 @@ std::string_view text_of(Effect effect) {
 }
 
 void Findings::add(const control::v1::HealthFinding& finding) {
-  if (std::ranges::count(all_, finding.text(), &control::v1::HealthFinding::text) == 0) all_.push_back(finding);
+  const auto same = std::ranges::find(all_, finding.text(), &control::v1::HealthFinding::text);
+  if (same == all_.end()) return all_.push_back(finding);
+  if (same->node() != finding.node() && !same->effect().empty()) same->clear_node();
 }
 
 void Findings::add(HealthLevel level, Effect effect, Finding finding) {

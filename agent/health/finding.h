@@ -10,7 +10,8 @@
 
 namespace hapair::agent {
 
-// What a finding means for a takeover by its node.
+// What a finding means for a takeover by its node. Health's first line follows from these alone, so use `none` only if
+// the takeover works in spite of the finding, or if another check judges the same cause.
 enum class Effect : std::uint8_t { none, blocks, endangers };
 std::string_view text_of(Effect effect);
 
@@ -25,12 +26,9 @@ struct Finding {
 
 class Findings {
  public:
-  void warn(Finding finding) { add(HealthLevel::warning, Effect::none, std::move(finding)); }
-  void doubt(Finding finding) { add(HealthLevel::warning, Effect::endangers, std::move(finding)); }
-  void alarm(Finding finding) { add(HealthLevel::critical, Effect::none, std::move(finding)); }
-  void block(Finding finding) { add(HealthLevel::critical, Effect::blocks, std::move(finding)); }
-  void endanger(Finding finding) { add(HealthLevel::critical, Effect::endangers, std::move(finding)); }
-  // A finding with the same text as an earlier one is dropped.
+  void warn(Effect effect, Finding finding) { add(HealthLevel::warning, effect, std::move(finding)); }
+  void alarm(Effect effect, Finding finding) { add(HealthLevel::critical, effect, std::move(finding)); }
+  // A finding with the same text as an earlier one is dropped. If its node differs, the effect applies to both.
   void add(const control::v1::HealthFinding& finding);
 
   [[nodiscard]] const std::vector<control::v1::HealthFinding>& all() const { return all_; }

@@ -60,18 +60,19 @@ bool serves_alone_under_lease(const StatusReply& status) {
 void check_partner(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
   const std::string& partner = status.partner();
   if (const std::string& problem = status.partner_status().problem(); !problem.empty())
-    findings.warn({"partner", partner, partner + ": " + problem, run_on(partner, "hapair check")});
+    findings.warn(Effect::none, {"partner", partner, partner + ": " + problem, run_on(partner, "hapair check")});
   const std::string sentence = partner_sentence(status, facts);
   if (!status.ccm().running())
-    return findings.block({"links", "", sentence, run_on(status.node(), "systemctl start ccmd")});
+    return findings.alarm(Effect::blocks, {"links", "", sentence, run_on(status.node(), "systemctl start ccmd")});
   if (sentence.empty()) {
     if (!facts.partner->extended)
-      findings.warn({"partner", partner,
-                     partner + " runs an older hapair, so its fence devices and disks are not checked",
-                     "upgrade hapair on " + partner});
+      findings.warn(
+          Effect::endangers,
+          {"partner", partner, partner + " runs an older hapair, so its fence devices and disks are not checked",
+           "upgrade hapair on " + partner});
     return;
   }
-  if (held_by_apply(status)) return findings.endanger({"partner", "", sentence, kFinishApply});
+  if (held_by_apply(status)) return findings.alarm(Effect::endangers, {"partner", "", sentence, kFinishApply});
   const PartnerTrouble& trouble = trouble_of(status);
   Finding finding{trouble.verdict == Verdict::unproven ? "key" : "partner", trouble.cannot_take_over ? partner : "",
                   sentence, run_on(trouble.on_partner ? partner : status.node(), trouble.command, trouble.before)};
@@ -88,7 +89,7 @@ void check_partner(const StatusReply& status, const HealthFacts& facts, Findings
     finding.text += ", and its power is off";
     finding.next_step = "switch " + partner + " on";
   }
-  trouble.cannot_take_over ? findings.block(std::move(finding)) : findings.endanger(std::move(finding));
+  findings.alarm(trouble.cannot_take_over ? Effect::blocks : Effect::endangers, std::move(finding));
 }
 
 std::string network_problem(const StatusReply& status, const control::v1::NetworkStatus& network) {
@@ -114,13 +115,15 @@ void check_links(const StatusReply& status, const HealthFacts& facts, Findings& 
   if (verdict != Verdict::alive && verdict != Verdict::interconnect_lost) return;
   for (const auto& rail : status.ccm().rails()) {
     if (rail.handshake() != ccm::HandshakeState::connected || rail.one_way())
-      findings.warn({"links", "",
-                     fmt::format("rail {} is {}", rail.name(), rail.one_way() ? "one-way" : "not connected"),
-                     run_on("", "hapair rails test", "check its cable, switch and firewall")});
+      findings.warn(
+          Effect::none,
+          {"links", "", fmt::format("rail {} is {}", rail.name(), rail.one_way() ? "one-way" : "not connected"),
+           run_on("", "hapair rails test", "check its cable, switch and firewall")});
   }
   for (const auto& network : status.ccm().networks()) {
     if (network.state() == ccm::NetworkState::beats) continue;
-    findings.warn({"links", "",
+    findings.warn(Effect::none,
+                  {"links", "",
                    fmt::format("{} {} {}", network.is_disk() ? "mailbox disk" : "network", network.name(),
                                network_problem(status, network)),
                    network.is_disk() ? run_on("", "hapair mailbox check")

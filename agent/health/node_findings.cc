@@ -36,43 +36,48 @@ void check_faults(const StatusReply& status, const std::string& node, unsigned f
                   Findings& findings) {
   const auto has = [faults](unsigned fault) { return (faults & fault) != 0; };
   if (has(NodeFaults::kFenceDevice))
-    findings.warn({"fencing", node, with_detail("a fence device of " + node + " needs attention", details.fence),
+    findings.warn(Effect::none,
+                  {"fencing", node, with_detail("a fence device of " + node + " needs attention", details.fence),
                    repair_fence_device(status, node)});
   if (has(NodeFaults::kStateDiskFull))
-    findings.warn(
-        {"state-disk", node, "the state disk of " + node + " is full", "free some space in state_dir on " + node});
+    findings.warn(Effect::none, {"state-disk", node, "the state disk of " + node + " is full",
+                                 "free some space in state_dir on " + node});
   if (has(NodeFaults::kWatchdog))
-    findings.warn(
-        {"leases", node, "the watchdog of " + node + " is not armed", run_on(node, "hapair status --verbose")});
+    findings.warn(Effect::none, {"leases", node, "the watchdog of " + node + " is not armed",
+                                 run_on(node, "hapair status --verbose")});
   if (has(NodeFaults::kKeyRotation))
-    findings.warn({"key", node, "a key rotation is unfinished on " + node, run_on(node, "hapair key rotate")});
+    findings.warn(Effect::none,
+                  {"key", node, "a key rotation is unfinished on " + node, run_on(node, "hapair key rotate")});
   if (has(NodeFaults::kFileInvalid) && details.key_replaced)
-    findings.warn({"configuration", node, "on " + node + ", " + details.file,
-                   run_on(node, "hapair restart", "make sure that both nodes have this key")});
+    findings.warn(Effect::none, {"configuration", node, "on " + node + ", " + details.file,
+                                 run_on(node, "hapair restart", "make sure that both nodes have this key")});
   if (has(NodeFaults::kFileInvalid) && !details.key_replaced)
     findings.warn(
+        Effect::none,
         {"configuration", node,
          with_detail(node + " would not rejoin after a reboot, because its configuration or key file is invalid",
                      details.file),
          run_on(node, "hapair check", "correct the file")});
   if (has(NodeFaults::kFileNotLoaded) && details.reloading)
-    findings.warn({"configuration", node, "a reload is in progress on " + node,
-                   "wait until no pool is starting, stopping or being taken over"});
+    findings.warn(Effect::none, {"configuration", node, "a reload is in progress on " + node,
+                                 "wait until no pool is starting, stopping or being taken over"});
   if (has(NodeFaults::kFileNotLoaded) && !details.reloading)
     findings.warn(
+        Effect::none,
         {"configuration", node,
          with_detail("the configuration file on " + node + " differs from the active one", details.refused_reload),
          details.needs_restart ? run_on(node, "hapair restart")
                                : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that")});
-  if (has(NodeFaults::kUnchecked)) findings.doubt({"readiness", node, node + " " + kStillChecking, "wait a moment"});
+  if (has(NodeFaults::kUnchecked))
+    findings.warn(Effect::endangers, {"readiness", node, node + " " + kStillChecking, "wait a moment"});
   if (has(NodeFaults::kConflict) && details.conflicts.empty())
     details.conflicts.push_back(node + " reports a disk, mount point or address with two users");
   for (const std::string& conflict : details.conflicts | std::views::take(kMostOfOneKind))
-    findings.block({"conflict", "", conflict, run_on(node, "hapair check")});
+    findings.alarm(Effect::blocks, {"conflict", "", conflict, run_on(node, "hapair check")});
   if (has(NodeFaults::kVolatileCache) && details.caches.empty())
     details.caches.push_back("a pool on " + node + " can lose acknowledged writes");
   for (const std::string& cache : details.caches | std::views::take(kMostOfOneKind))
-    findings.warn({"write-cache", node, cache, run_on(node, "hapair check")});
+    findings.warn(Effect::none, {"write-cache", node, cache, run_on(node, "hapair check")});
 }
 
 std::string cleanup_command(const PoolStatus& pool, const ResourceStatus* resource = nullptr) {
@@ -96,25 +101,28 @@ class PoolFindings {
 
   void unready(const std::string& why, std::string next_step) {
     if (serves_ || pool_.stopped()) {
-      findings_.warn({"pool", node_, fmt::format("{} could not start {} again: {}", node_, pool_.name(), why),
+      findings_.warn(Effect::none,
+                     {"pool", node_, fmt::format("{} could not start {} again: {}", node_, pool_.name(), why),
                       std::move(next_step), pool_.name()});
     } else {
-      findings_.block({"pool", node_, fmt::format("{} cannot serve {}: {}", node_, pool_.name(), why),
-                       std::move(next_step), pool_.name()});
+      findings_.alarm(Effect::blocks, {"pool", node_, fmt::format("{} cannot serve {}: {}", node_, pool_.name(), why),
+                                       std::move(next_step), pool_.name()});
     }
   }
 
   // It is tried again after a pause, so a takeover may work.
   void failed(const std::string& why) {
     if (pool_.stopped()) return;
-    findings_.endanger({"pool", node_, fmt::format("{} may be unable to serve {}: {}", node_, pool_.name(), why),
-                        retry("repair the cause (see hapair why on " + node_ + ")"), pool_.name()});
+    findings_.alarm(Effect::endangers,
+                    {"pool", node_, fmt::format("{} may be unable to serve {}: {}", node_, pool_.name(), why),
+                     retry("repair the cause (see hapair why on " + node_ + ")"), pool_.name()});
   }
 
   void unreachable(const std::string& why) {
     if (pool_.stopped()) return;
-    findings_.endanger({"pool", node_, fmt::format("clients may not reach {} on {}: {}", pool_.name(), node_, why),
-                        "repair the client network of " + node_, pool_.name()});
+    findings_.alarm(Effect::endangers,
+                    {"pool", node_, fmt::format("clients may not reach {} on {}: {}", pool_.name(), node_, why),
+                     "repair the client network of " + node_, pool_.name()});
   }
 
   // This is only a warning for a stopped pool, because operators stop a pool to work on its storage.
@@ -122,7 +130,8 @@ class PoolFindings {
     Finding finding{"stray", node_,
                     with_detail(fmt::format("{} is in use on {} without hapair", pool_.name(), node_), holder),
                     "end that use on " + node_, pool_.name()};
-    pool_.stopped() ? findings_.warn(std::move(finding)) : findings_.alarm(std::move(finding));
+    pool_.stopped() ? findings_.warn(Effect::none, std::move(finding))
+                    : findings_.alarm(Effect::blocks, std::move(finding));
   }
 
   [[nodiscard]] std::string retry(const std::string& before, const ResourceStatus* resource = nullptr) const {
@@ -150,8 +159,8 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
     if (gap.blocks) {
       found.unready(gap.text, remedy_of(gap, node));
     } else {
-      extras.warn({"readiness", node, fmt::format("{} on {}: {}", pool.name(), node, gap.text), remedy_of(gap, node),
-                   pool.name()});
+      extras.warn(Effect::endangers, {"readiness", node, fmt::format("{} on {}: {}", pool.name(), node, gap.text),
+                                      remedy_of(gap, node), pool.name()});
     }
   }
   const auto unusable = std::ranges::find_if(pool.resources(), &ResourceStatus::unusable);
@@ -179,32 +188,34 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
   };
   for (const auto& resource :
        pool.resources() | std::views::filter(&ResourceStatus::stray) | std::views::take(kMostOfOneKind))
-    details.alarm({"stray", node, fmt::format("{}/{} runs on {} without hapair", pool.name(), resource.name(), node),
+    details.alarm(Effect::endangers,
+                  {"stray", node, fmt::format("{}/{} runs on {} without hapair", pool.name(), resource.name(), node),
                    "stop it on " + node});
   const ResourceStatus* unprobed = first([](const ResourceStatus& each) {
     return !each.unusable() &&
            (each.last_result() == ActionOutcome::failed || each.last_result() == ActionOutcome::timed_out);
   });
   if (unprobed != nullptr && pool.state() == PoolState::elsewhere) {
-    extras.warn({"probe", node,
+    extras.warn(Effect::endangers,
+                {"probe", node,
                  fmt::format("the probe of {}/{} fails on {}: {}", pool.name(), unprobed->name(), node,
                              unprobed->last_reason()),
                  PoolFindings(status, pool, true, extras).retry("repair the cause", unprobed), pool.name()});
   }
   if (pool.state() != PoolState::serving) return;
   for (const auto& resource : pool.resources() | std::views::filter(is_degraded) | std::views::take(kMostOfOneKind)) {
-    extras.warn({"resource", node,
-                 fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node, resource.warning()),
-                 "repair that; the next monitor clears this warning", pool.name()});
+    extras.warn(Effect::none, {"resource", node,
+                               fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node, resource.warning()),
+                               "repair that; the next monitor clears this warning", pool.name()});
   }
   if (const ResourceStatus* slow = first([](const ResourceStatus& each) {
         return each.state() == ResourceState::running && each.last_result() == ActionOutcome::timed_out &&
                !each.unmonitored();
       })) {
-    extras.warn({kSlowMonitorCheck, node,
-                 fmt::format("the monitor of {}/{} on {} gets no answer: {}", pool.name(), slow->name(), node,
-                             slow->last_reason()),
-                 "wait for the next monitor; if this lasts, check the pool's disks", pool.name()});
+    extras.warn(Effect::none, {kSlowMonitorCheck, node,
+                               fmt::format("the monitor of {}/{} on {} gets no answer: {}", pool.name(), slow->name(),
+                                           node, slow->last_reason()),
+                               "wait for the next monitor; if this lasts, check the pool's disks", pool.name()});
   }
   const auto is_down = [](const ResourceStatus& each) { return each.state() != ResourceState::running; };
   const ResourceStatus* failed = first([&](const ResourceStatus& each) {
@@ -216,12 +227,13 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
                   fmt::format("{} is recovering on {}: {} {}", pool.name(), node, down->name(),
                               failed != nullptr ? "failed, and is being restarted" : "is " + down->state()),
                   run_on(node, "hapair why", "wait for the restart; if this lasts"), pool.name()};
-  failed != nullptr ? extras.alarm(std::move(finding)) : extras.warn(std::move(finding));
+  failed != nullptr ? extras.alarm(Effect::none, std::move(finding)) : extras.warn(Effect::none, std::move(finding));
 }
 
 void check_own_network(const StatusReply& status, const LocalFacts& facts, Findings& extras) {
   for (const auto& [pool, address, other_host] : facts.taken_addresses) {
-    extras.alarm({"address", status.node(),
+    extras.alarm(Effect::none,
+                 {"address", status.node(),
                   fmt::format("the address {} of {} is also used by the host {}", address, pool, other_host),
                   "remove the address from that host; hapair then announces it again", pool});
   }
@@ -229,15 +241,13 @@ void check_own_network(const StatusReply& status, const LocalFacts& facts, Findi
   for (const auto& [title, problem, remedy, is_rail] : facts.lossy_links) {
     Finding finding{"frames", "", fmt::format("{} {}", title, problem), remedy};
     const bool no_good_rail = is_rail && rails >= status.ccm().rails_size();
-    no_good_rail ? extras.endanger(std::move(finding)) : extras.warn(std::move(finding));
+    no_good_rail ? extras.alarm(Effect::endangers, std::move(finding)) : extras.warn(Effect::none, std::move(finding));
   }
-  for (const auto* troubles : {&status.mailbox_troubles(), &status.quorum_troubles()}) {
-    for (const std::string& trouble : *troubles) {
-      extras.warn({"leases", status.node(), trouble,
-                   run_on(status.node(),
-                          troubles == &status.quorum_troubles() ? "corosync-quorumtool" : "hapair mailbox check")});
-    }
-  }
+  const std::string& node = status.node();
+  for (const std::string& trouble : status.mailbox_troubles())
+    extras.warn(Effect::none, {"leases", node, trouble, run_on(node, "hapair mailbox check")});
+  for (const std::string& trouble : status.quorum_troubles())
+    extras.warn(Effect::endangers, {"leases", node, trouble, run_on(node, "corosync-quorumtool")});
 }
 
 Findings partner_flags(const StatusReply& status, const PartnerView& view) {
@@ -246,7 +256,7 @@ Findings partner_flags(const StatusReply& status, const PartnerView& view) {
   const std::string details = run_on(node, "hapair health");
   check_faults(status, node, view.faults, {}, findings);
   if ((view.faults & NodeFaults::kStrayResource) != 0)
-    findings.alarm({"stray", node, node + " runs a resource without hapair", details});
+    findings.alarm(Effect::endangers, {"stray", node, node + " runs a resource without hapair", details});
   for (int i = 0; i < status.pools_size(); ++i) {
     const PartnerPool& theirs = view.pools.at(static_cast<std::size_t>(i));
     PoolFindings found(status, status.pools(i), false, findings);
@@ -283,7 +293,9 @@ void check_partner_node(const StatusReply& status, const HealthFacts& facts, Fin
     Finding finding{"partner", status.partner(),
                     status.partner() + (critical ? " reports a problem" : " reports a warning"),
                     run_on(status.partner(), "hapair health")};
-    critical ? findings.alarm(std::move(finding)) : findings.warn(std::move(finding));
+    // Without its report, the effect is unknown.
+    critical ? findings.alarm(Effect::endangers, std::move(finding))
+             : findings.warn(Effect::endangers, std::move(finding));
   }
 }
 
@@ -295,8 +307,8 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
   const std::string& node = status.node();
   const std::string& refused = status.configuration().refused();
   if (status.configuration().partly_applied() && !refused.empty())
-    extras.warn({"configuration", node, "the last reload on " + node + " failed; " + refused,
-                 run_on(node, "hapair reload", "repair the cause")});
+    extras.warn(Effect::none, {"configuration", node, "the last reload on " + node + " failed; " + refused,
+                               run_on(node, "hapair reload", "repair the cause")});
   FaultDetails faults{.file = facts.file_problem,
                       .key_replaced = facts.file_problem.ends_with(kKeyReplaced),
                       .refused_reload = refused.empty() ? "" : "the last reload was rejected: " + refused,
@@ -308,8 +320,8 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     if (faults.fence.empty() && !device.problem().empty()) faults.fence = device.name() + ": " + device.problem();
   }
   if (status.state_disk() == "unwritable")
-    details.block({"state-disk", node, node + " cannot take over: its state disk is unwritable",
-                   "repair the disk that holds state_dir on " + node});
+    details.alarm(Effect::blocks, {"state-disk", node, node + " cannot take over: its state disk is unwritable",
+                                   "repair the disk that holds state_dir on " + node});
   check_faults(status, node, facts.faults.node, std::move(faults), details);
   for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
     check_own_pool(status, pool, i < facts.gaps.size() ? facts.gaps[i] : std::vector<ReadinessGap>(), details, extras);
@@ -317,18 +329,22 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     ++i;
   }
   for (const auto& [pool, text] : facts.outside_storage | std::views::take(kMostOfOneKind))
-    extras.endanger({"storage", "", fmt::format("{}: {}", pool, text), run_on(node, "hapair check"), pool});
+    extras.alarm(Effect::endangers,
+                 {"storage", "", fmt::format("{}: {}", pool, text), run_on(node, "hapair check"), pool});
   for (const std::string& text : facts.config_problems | std::views::take(kMostOfOneKind))
-    extras.warn({"configuration", "", "the active configuration has a problem: " + text, run_on(node, "hapair check")});
+    extras.warn(Effect::none,
+                {"configuration", "", "the active configuration has a problem: " + text, run_on(node, "hapair check")});
   check_own_network(status, facts, extras);
   check_own_mailbox(status, facts, extras);
   const std::string place = "on " + node + ", ";
-  for (const auto& [text, remedy] : facts.exposures) extras.warn({"security", node, place + text, remedy});
+  for (const auto& [text, remedy] : facts.exposures)
+    extras.warn(Effect::none, {"security", node, place + text, remedy});
   NodeReport report;
   for (const auto& [space, percent, low] : facts.spaces) {
     *report.add_spaces() = space;
     if (low)
-      extras.warn({"space", node, fmt::format("{} is at least {} % full", space.pool(), percent),
+      extras.warn(Effect::none,
+                  {"space", node, fmt::format("{} is at least {} % full", space.pool(), percent),
                    run_on("", "hapair pool grow " + space.pool(), "delete data, or enlarge its disk"), space.pool()});
   }
   report.mutable_details()->Add(details.all().begin(), details.all().end());

@@ -23,7 +23,8 @@ void check_copy(const control::v1::PoolStatus& pool, const std::string& node, bo
   const std::string& other = own ? shown.partner_copy() : shown.copy();
   const std::string& name = pool.name();
   const auto block = [&](const std::string& text, const std::string& next_step) {
-    findings.block({"replication", node, fmt::format("the copy of {} on {} {}", name, node, text), next_step, name});
+    findings.alarm(Effect::blocks,
+                   {"replication", node, fmt::format("the copy of {} on {} {}", name, node, text), next_step, name});
   };
   if (copy == CopyState::none) {
     block("is not replicated by its hapaird",
@@ -54,21 +55,24 @@ void check_replication(const control::v1::StatusReply& status, Findings& finding
     const Replication& shown = pool.replication();
     const std::string& name = pool.name();
     if (shown.writes_held())
-      findings.alarm({"replication", status.node(), "writes to " + name + " are held",
+      findings.alarm(Effect::none,
+                     {"replication", status.node(), "writes to " + name + " are held",
                       status.to_do().empty() ? run_on(status.node(), "hapair why") : status.to_do(), name});
     if (shown.split_brain() || (shown.copy() == CopyState::sole && shown.partner_copy() == CopyState::sole)) {
-      findings.block({"replication", "", "both copies of " + name + " were written separately (split brain)",
+      findings.alarm(Effect::blocks,
+                     {"replication", "", "both copies of " + name + " were written separately (split brain)",
                       run_on("", "hapair drbd discard " + name, "go to the node whose changes you can give up"), name});
     }
     check_copy(pool, status.node(), true, findings);
     if (shown.has_partner_copy()) check_copy(pool, status.partner(), false, findings);
     if (!shown.linked() && shown.copy() == CopyState::current && shown.partner_copy() == CopyState::current)
-      findings.doubt({"replication", "", "the replication link of " + name + " is down", link_advice(shown), name});
+      findings.warn(Effect::endangers,
+                    {"replication", "", "the replication link of " + name + " is down", link_advice(shown), name});
     if (!shown.eligible() && shown.copy() == CopyState::current) {
-      findings.block({"replication", status.node(),
-                      fmt::format("{} has not confirmed that the copy of {} on {} is current", status.partner(), name,
-                                  status.node()),
-                      run_on(status.partner(), "hapair status", "if it is up"), name});
+      findings.alarm(Effect::blocks, {"replication", status.node(),
+                                      fmt::format("{} has not confirmed that the copy of {} on {} is current",
+                                                  status.partner(), name, status.node()),
+                                      run_on(status.partner(), "hapair status", "if it is up"), name});
     }
   }
 }

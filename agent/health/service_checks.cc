@@ -54,11 +54,17 @@ void check_probe(const StatusReply& status, const PoolStatus& pool, Findings& fi
   const auto is_stopped = [](const auto& each) { return each.state() == ResourceState::stopped; };
   const bool in_maintenance = pool.maintenance() || std::ranges::any_of(status.inhibitions(), is_maintenance);
   if (!in_maintenance || std::ranges::none_of(pool.resources(), is_stopped))
-    return findings.warn({"pool", "", name + " is being probed", "wait a moment", name});
-  findings.warn({"pool", "", name + " is not fully running, and is not started during maintenance",
-                 pool.maintenance() ? run_on("", "hapair pool maintenance " + name + " off")
-                                    : run_on(status.node(), "hapair maintenance off"),
-                 name});
+    return findings.warn(Effect::none, {"pool", "", name + " is being probed", "wait a moment", name});
+  findings.warn(Effect::none, {"pool", "", name + " is not fully running, and is not started during maintenance",
+                               pool.maintenance() ? run_on("", "hapair pool maintenance " + name + " off")
+                                                  : run_on(status.node(), "hapair maintenance off"),
+                               name});
+}
+
+// A partner that answers cancels the lease, unless it cannot store that.
+bool awaits_lease(const StatusReply& status, const PoolStatus& pool) {
+  return pool.leased() && (status.partner_status().verdict() == heartbeat::Verdict::unreachable ||
+                           (pool.has_lease_over_ns() && pool.lease_over_ns() < status.now_ns()));
 }
 
 void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const std::string& to_do,
@@ -72,33 +78,36 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
       return;
     case ServiceState::moving:
       return findings.warn(
-          {"pool", "", name + (pool.stopped() ? " is stopping" : " is moving"), "wait a moment", name});
+          Effect::none, {"pool", "", name + (pool.stopped() ? " is stopping" : " is moving"), "wait a moment", name});
     case ServiceState::stopped:
-      return findings.warn({"pool", "", name + " was stopped by an operator", start, name, true});
+      return findings.warn(Effect::none, {"pool", "", name + " was stopped by an operator", start, name, true});
     case ServiceState::failed:
       if (service.node != status.node())
-        return findings.alarm(
-            {"pool", service.node, name + " failed to stop", run_on(service.node, "hapair health"), name});
-      return findings.alarm({"pool", service.node,
+        return findings.alarm(Effect::none, {"pool", service.node, name + " failed to stop",
+                                             run_on(service.node, "hapair health"), name});
+      return findings.alarm(Effect::none,
+                            {"pool", service.node,
                              with_detail(name + " failed to stop",
                                          pool.storage_holder().empty() ? failure_cause(pool) : pool.storage_holder()),
                              advice, name});
     case ServiceState::not_served:
       if (pool.maintenance()) return;
-      return findings.alarm({"pool", "", name + " is not served: " + pool.reason(), advice, name});
+      return findings.alarm(Effect::none, {"pool", "", name + " is not served: " + pool.reason(), advice, name});
     case ServiceState::unknown:
       if (held_by_apply(status) && service.node != status.node())
-        return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
+        return findings.alarm(Effect::none,
+                              {"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
                                kFinishApply, name});
-      if (service.node == status.node() && pool.leased() &&
-          status.partner_status().verdict() == heartbeat::Verdict::unreachable)
-        return findings.alarm({"pool", "", name + " waits for the renewal of its lease", advice, name});
+      if (service.node == status.node() && awaits_lease(status, pool))
+        return findings.alarm(Effect::none, {"pool", "", name + " waits for the renewal of its lease", advice, name});
       if (service.node == status.node()) return check_probe(status, pool, findings);
       if (pool.stopped())
-        return findings.alarm({"pool", "",
-                               fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),
-                               run_on(status.partner(), "hapair pool stop " + name, "if it is up"), name});
-      return findings.alarm({"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
+        return findings.alarm(
+            Effect::none,
+            {"pool", "", fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),
+             run_on(status.partner(), "hapair pool stop " + name, "if it is up"), name});
+      return findings.alarm(Effect::none,
+                            {"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
                              to_do.empty() ? run_on(status.partner(), "hapair status", "if it is up") : advice, name});
   }
 }
@@ -135,16 +144,17 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
     check_service(status, pool, service, i < facts.to_do.size() ? facts.to_do[i] : "", findings);
     ++i;
     if (pool.maintenance() && !pool.stopped())
-      findings.block({"policy", "", name + " is in maintenance", run_on("", "hapair pool maintenance " + name + " off"),
-                      name, true});
+      findings.alarm(Effect::blocks, {"policy", "", name + " is in maintenance",
+                                      run_on("", "hapair pool maintenance " + name + " off"), name, true});
     if (pool.configuration_differs())
-      findings.warn({"configuration", "",
-                     name + " is configured differently on the two nodes, so planned moves are blocked",
-                     apply_right_file(), name});
+      findings.warn(Effect::none, {"configuration", "",
+                                   name + " is configured differently on the two nodes, so planned moves are blocked",
+                                   apply_right_file(), name});
   }
   if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))
-    findings.doubt({"configuration", "", "the two nodes' configurations differ, for example in their lists of pools",
-                    apply_right_file()});
+    findings.warn(Effect::endangers,
+                  {"configuration", "", "the two nodes' configurations differ, for example in their lists of pools",
+                   apply_right_file()});
 }
 
 std::string service_sentence(const control::v1::Health& health) {

@@ -82,7 +82,8 @@ Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
 void check_policy(const StatusReply& status, const Taker& taker, Findings& findings) {
   const std::string& node = taker.name;
   const auto block = [&](const std::string& why, std::string next_step, bool planned) {
-    findings.block({"policy", node, node + " does not take over: " + why, std::move(next_step), "", planned});
+    findings.alarm(Effect::blocks,
+                   {"policy", node, node + " does not take over: " + why, std::move(next_step), "", planned});
   };
   if (taker.offline) {
     const bool own = node == status.node();
@@ -120,7 +121,8 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
   const auto [no_fence, repair] = fence_gap(status, taker);
   const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
   if (!mailbox && status.arbiter() != ArbiterKind::corosync) {
-    if (!no_fence.empty()) findings.block({"fencing", node, node + " cannot take over: " + no_fence, repair});
+    if (!no_fence.empty())
+      findings.alarm(Effect::blocks, {"fencing", node, node + " cannot take over: " + no_fence, repair});
     return;
   }
   // The owner offers a lease, so the cause is usually on its side.
@@ -129,12 +131,14 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
              mailbox ? "hapair mailbox check" : "corosync-quorumtool", "wait a moment; if this lasts");
   for (const std::string& pool : taker.unleased) {
     if (no_fence.empty()) {
-      findings.warn({"leases", node, fmt::format("{} has no lease, so {} can take it over only by fencing", pool, node),
+      findings.warn(Effect::none,
+                    {"leases", node, fmt::format("{} has no lease, so {} can take it over only by fencing", pool, node),
                      inspect, pool});
     } else {
-      findings.block({"leases", node,
-                      fmt::format("{} cannot take {} over: the pool has no lease, and {}", node, pool, no_fence),
-                      inspect, pool});
+      findings.alarm(
+          Effect::blocks,
+          {"leases", node, fmt::format("{} cannot take {} over: the pool has no lease, and {}", node, pool, no_fence),
+           inspect, pool});
     }
   }
 }
@@ -147,7 +151,8 @@ void check_own_mailbox(const StatusReply& status, const LocalFacts& facts, Findi
   const FenceGap gap =
       fence_gap(status, {.name = node, .faults = facts.faults.node, .has_devices = !status.fence_devices().empty()});
   if (gap.reason.empty()) return;
-  findings.block({"leases", node, node + " cannot take over: too few of its mailbox disks work, and " + gap.reason,
+  findings.alarm(Effect::blocks,
+                 {"leases", node, node + " cannot take over: too few of its mailbox disks work, and " + gap.reason,
                   run_on(node, "hapair mailbox check")});
 }
 
@@ -155,7 +160,8 @@ void check_takeovers(const StatusReply& status, const HealthFacts& facts, Findin
   for (const auto& [what, node] : {std::pair(Inhibited::maintenance, status.node()),
                                    std::pair(Inhibited::partner_maintenance, status.partner())}) {
     if (has_inhibition(status, what))
-      findings.block({"policy", "", node + " is in maintenance", run_on(node, "hapair maintenance off"), "", true});
+      findings.alarm(Effect::blocks,
+                     {"policy", "", node + " is in maintenance", run_on(node, "hapair maintenance off"), "", true});
   }
   std::vector<Taker> takers{own_taker(status, facts)};
   if (partner_reports(status, facts)) takers.push_back(partner_taker(status, facts));

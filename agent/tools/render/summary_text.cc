@@ -87,8 +87,9 @@ std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& 
       std::ranges::any_of(pools, [](const PoolSummary& pool) { return !pool.replication().empty(); });
   if (replicates) rows.front().emplace_back("REPLICATION");
   for (const PoolSummary& pool : pools) {
-    rows.push_back({pool.name(), or_dash(pool.node()), toned(pool.state(), service_tone(pool.state()), style),
-                    or_dash(pool.service()), address_cell(pool),
+    const bool known = pool.state() != agent::ServiceState::unknown;  // otherwise its last node may be dead
+    rows.push_back({pool.name(), or_dash(known ? pool.node() : ""),
+                    toned(pool.state(), service_tone(pool.state()), style), or_dash(pool.service()), address_cell(pool),
                     pool.has_clients() ? std::to_string(pool.clients()) : "-", pool.home()});
     if (replicates) rows.back().push_back(or_dash(pool.replication()));
   }

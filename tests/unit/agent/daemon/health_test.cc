@@ -82,6 +82,45 @@ TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
   EXPECT_EQ(answer(), "warning pool");
 }
 
+TEST_F(PairHealth, PromisesNoTakeoverByAStandbyWhoseStorageIsInUse) {
+  pool().set_in_use_on_partner(true);
+  EXPECT_EQ(answer(), "critical stray beta");
+  pool().set_in_use_on_partner(false);
+  beta_.faults = NodeFaults::kStrayResource;
+  EXPECT_EQ(answer(), "critical stray beta");
+}
+
+TEST_F(PairHealth, PromisesNoTakeoverByAStandbyThatCouldNotBeChecked) {
+  beta_.faults = NodeFaults::kOtherCritical;
+  EXPECT_EQ(answer(), "critical partner beta");
+  beta_.faults = 0;
+  pool().set_state("elsewhere");
+  pool().set_partner_state("serving");
+  pool().add_resources()->set_last_result("timed-out");
+  EXPECT_EQ(answer(), "warning probe alpha");
+}
+
+TEST_F(PairHealth, PromisesNoTakeoverWhileBothNodesLackTheQuorumDevice) {
+  status_.add_quorum_troubles("the quorum device is not voting");
+  EXPECT_EQ(answer(), "warning leases alpha");
+  beta_.faults = NodeFaults::kOtherWarning;
+  HealthFacts facts{.partner = beta_};
+  *facts.partner_report.add_extras() = assess_health(status_, facts).findings(1);
+  facts.partner_report.mutable_extras(0)->set_node("beta");
+  EXPECT_EQ(assess_health(status_, facts).failover(), "it is unknown whether either node can take over");
+}
+
+TEST_F(PairHealth, IsCriticalWhileAPoolWaitsForItsLeaseBesideALivePartner) {
+  pool().set_state("probing");
+  pool().set_may_be_held(true);
+  pool().set_leased(true);
+  pool().set_lease_over_ns(2);
+  status_.set_now_ns(1);
+  EXPECT_EQ(answer(), "warning pool");
+  status_.set_now_ns(3);
+  EXPECT_EQ(answer(), "critical pool");
+}
+
 TEST_F(PairHealth, IsNotOkWhileAMonitorGetsNoAnswer) {
   control::v1::ResourceStatus& resource = *pool().add_resources();
   resource.set_state("running");
@@ -147,7 +186,7 @@ TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
   status_.mutable_ccm()->add_rails()->set_handshake("idle");
   EXPECT_EQ(answer(), "warning links");
   beta_.extended = false;
-  EXPECT_EQ(answer(), "warning partner");
+  EXPECT_EQ(answer(), "warning partner beta");
 }
 
 }  // namespace
