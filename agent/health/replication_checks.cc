@@ -36,7 +36,8 @@ void check_copy(const control::v1::PoolStatus& pool, const std::string& node, bo
     block("has not been created", run_on(node, "hapair drbd create " + name));
   } else if (copy == CopyState::absent) {
     block(own ? with_detail("has no working disk", shown.problem()) : "has no working disk",
-          run_on(node, "hapair drbd create " + name, "replace the disk if it has failed"));
+          run_on(node, "hapair drbd create " + name,
+                 "wait 20 s for hapaird to attach it; otherwise replace the disk if it has failed"));
   } else if (shown.has_resync_percent() && copy == CopyState::stale) {
     block("is being resynchronized", "wait; hapair pool list shows the progress");
   } else if (!names_current_copy(copy) && !shown.split_brain()) {

@@ -11,10 +11,12 @@ constexpr Duration kStuck = std::chrono::seconds(3);
 
 }  // namespace
 
-// A disk may appear late after a boot. One that has failed is left to the operator.
+// A disk may appear late after a boot, and `drbdadm down` removes the whole device. A disk that has failed is left to
+// the operator.
 bool LinkUpkeep::attach_due(Instant now, const DrbdState& state) {
-  had_disk_ |= state.has_data() || state.disk == "Inconsistent";
-  if (had_disk_ || !state.exists || !state.diskless()) return false;
+  had_disk_ = state.exists && (had_disk_ || state.has_data() || state.disk == "Inconsistent");
+  if (had_disk_) attach_from_.reset();
+  if (had_disk_ || !state.other_version.empty() || !state.diskless()) return false;
   const bool due = attach_from_ && now >= *attach_from_;
   if (due || !attach_from_) attach_from_ = now + kAttachPause;
   return due;

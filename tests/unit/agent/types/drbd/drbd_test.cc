@@ -95,6 +95,13 @@ TEST(Drbd, ALateDiskIsAttached) {
   EXPECT_EQ(upkeep.next(at(20), device(2), {}), Action::attach);
 }
 
+TEST(Drbd, ADeviceThatWasTakenDownIsAttachedAgain) {
+  LinkUpkeep upkeep;
+  EXPECT_EQ(upkeep.next(at(0), {.exists = true, .linked = true, .disk = "UpToDate"}, {}), Action::none);
+  EXPECT_EQ(upkeep.next(at(1), {}, {}), Action::none);
+  EXPECT_EQ(upkeep.next(at(11), {}, {}), Action::attach);
+}
+
 TEST(Drbd, HeldWritesWithoutAHandlerGetANewOne) {
   LinkUpkeep upkeep;
   EXPECT_EQ(upkeep.next(at(0), device(1), {.handler_runs = true}), Action::none);
