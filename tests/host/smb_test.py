@@ -245,6 +245,27 @@ class LocalUsers(WithPair):
         wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls"), "alice can log in")
 
 
+class Btrfs(WithPair):
+    def test_each_change_of_a_name_is_on_the_disk_when_it_is_acknowledged(self):
+        pair = self.pair
+        image = pair.folder / "office.img"
+        pool = [word.replace("ext4", "btrfs") for word in pair.pool("office", "alpha", 10)]
+        pair.shell("alpha", "mkfs.btrfs --quiet --force --mixed /run/disks/office")
+        self.set_up(pool)
+        pair.set_password("alpha", "office")
+        pair.smbclient(f"{OFFICE}/office", "mkdir below; put /etc/passwd below/old")
+        changes = {"mkdir made": ["made", "old"], "rename old new": ["made", "new"], "rm new": ["made"],
+                   "rmdir made": []}
+        for number, change in enumerate(changes):
+            pair.shell("alpha", "sync --file-system /var/lib/office")
+            self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"cd below; {change}"))
+            pair.shell("alpha", f"cp {image} {image}.{number}")
+        pair.hapair("alpha", "pool", "stop", "office", "--wait")
+        found = [pair.shell("alpha", f"mount {image}.{number} /mnt; ls /mnt/office/below; umount /mnt").split()
+                 for number in range(len(changes))]
+        self.assertEqual(found, list(changes.values()))
+
+
 class Names(WithPair):
     def test_a_named_client_follows_dns_and_outlasts_the_name_server(self):
         pair = self.pair
