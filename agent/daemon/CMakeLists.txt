@@ -3,8 +3,8 @@ hapair_library(hapair_agent_daemon UNITY HEADERS protobuf
           engine_config.cc fence_service.cc fleet_service.cc health_service.cc hold_service.cc node_checks.cc report_exchange.cc
           service_summary.cc partner_link.cc partner_problem.cc pool_services.cc pool_storage.cc reload_plan.cc reloader.cc replication_service.cc sign_service.cc
           service_watchdog.cc startup.cc status_report.cc usage_records.cc
-  LINKS hapair_ccm_version fmt::fmt hapair_agent_reservation hapair_ccm_watchdog hapair_arguments nlohmann_json::nlohmann_json
-  PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_address hapair_agent_alerts hapair_agent_config hapair_agent_control hapair_agent_core
+  LINKS hapair_ccm_version fmt::fmt hapair_ccm_watchdog hapair_arguments nlohmann_json::nlohmann_json
+  PUBLIC_LINKS hapair_agent_reservation PkgConfig::SYSTEMD hapair_agent_address hapair_agent_alerts hapair_agent_config hapair_agent_control hapair_agent_core
                hapair_agent_corosync hapair_agent_drbd hapair_agent_events hapair_agent_fencing hapair_agent_health hapair_agent_holds
                hapair_agent_readiness hapair_agent_relay hapair_agent_mailbox hapair_agent_os
                hapair_agent_pacemaker hapair_agent_reachability hapair_agent_resources hapair_agent_rules hapair_agent_state hapair_agent_storage hapair_ccm_base hapair_ccm_client

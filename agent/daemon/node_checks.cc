@@ -40,6 +40,23 @@ std::vector<LocalFacts::LossyLink> probe_links(const std::vector<ProbedLink>& li
   return lossy;
 }
 
+OwnerFacts facts_in(const control::v1::NodeReport& report, const PoolConfig& pool) {
+  OwnerFacts facts;
+  for (const control::v1::PoolFact& fact : report.facts()) {
+    if (fact.pool() == pool.name.view()) facts[fact.key()] = fact.value();
+  }
+  return facts;
+}
+
+void add_facts(const OwnerFacts& facts, const PoolConfig& pool, control::v1::NodeReport& report) {
+  for (const auto& [key, value] : facts) {
+    control::v1::PoolFact& fact = *report.add_facts();
+    fact.set_pool(pool.name.text());
+    fact.set_key(key);
+    fact.set_value(value);
+  }
+}
+
 }  // namespace
 
 NodeChecks::NodeChecks(sd_event* loop, const Clock& clock, ProcessRunner& runner, const AgentConfig& config,
@@ -73,11 +90,11 @@ void NodeChecks::configure() {
 }
 
 void NodeChecks::poll(const control::v1::StatusReply& status) {
-  readiness_.poll();
   for (PoolIndex i = 0; const control::v1::PoolStatus& pool : status.pools()) {
     spaces_.poll(i, config_.pools.at(i), pool.state() == PoolState::serving);
-    ++i;
+    readiness_.set_served(i++, pool.state() == PoolState::serving);
   }
+  readiness_.poll();
 }
 
 void NodeChecks::on_conflicts(std::vector<AddressConflict> conflicts) {
@@ -115,7 +132,8 @@ void NodeChecks::compare_reports(control::v1::NodeReport& own, const control::v1
     for (const control::v1::PoolDisk& disk : partners.disks()) {
       if (disk.pool() == pool.name.view()) needs.push_back({Need::Kind::same_disk, disk.path(), disk.identity()});
     }
-    readiness_.set_reported_needs(i, std::move(needs));
+    readiness_.set_reported(i, std::move(needs), facts_in(partners, pool));
+    add_facts(readiness_.facts(i), pool, own);
   }
 }
 

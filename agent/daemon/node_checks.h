@@ -31,7 +31,7 @@ class NodeChecks {
   void configure();
   // Call every second.
   void poll(const control::v1::StatusReply& status);
-  // Adds the accounts that this node's pools use to `own`, and checks the accounts and disks in the partner's report.
+  // Adds what this node's pools use to `own`, and checks this node against the partner's report.
   void compare_reports(control::v1::NodeReport& own, const control::v1::NodeReport& partners);
   void hurry() { readiness_.hurry(); }
   // Reads the configuration and key files again if they have changed.

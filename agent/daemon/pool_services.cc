@@ -47,6 +47,7 @@ void PoolServices::start() {
     warn_of_parameters();
   });
   watch_network();
+  new_disks_.emplace(loop_, clock_, [this] { reserve_new_disks(); });
   if (!places_.own_unit.empty()) order_units();
 }
 
@@ -92,6 +93,17 @@ void PoolServices::warn_of_parameters() {
 void PoolServices::watch_network() {
   connections_.configure(config_.pools);
   network_.emplace(loop_, clock_, runner_, config_, outputs_.step);
+}
+
+// Only a running resource is monitored.
+void PoolServices::reserve_new_disks() const {
+  std::vector<ResourceSuspect> reservations;
+  for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
+    for (const ResourceConfig& resource : config_.pools[i].resources) {
+      if (!resource.storage.empty()) reservations.push_back({i, resource.name});
+    }
+  }
+  std::ranges::for_each(reservations, outputs_.step);
 }
 
 void PoolServices::order_units() {

@@ -19,6 +19,7 @@
 #include "agent/daemon/resources/agent_advice.h"
 #include "agent/daemon/resources/resources.h"
 #include "agent/health/reachability/network_watch.h"
+#include "agent/types/reservation/new_disk_watch.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -52,6 +53,7 @@ class PoolServices {
 
  private:
   void watch_network();
+  void reserve_new_disks() const;
   void order_units();
   void warn_of_parameters();
 
@@ -67,6 +69,7 @@ class PoolServices {
   std::optional<AgentAdvice> advice_;
   std::set<std::string> warned_;
   std::optional<NetworkWatch> network_;
+  std::optional<NewDiskWatch> new_disks_;
   std::unique_ptr<RunningProcess> reloading_units_;
 };
 

@@ -67,17 +67,14 @@ void PoolStorage::resources_replaced() {
   guard_.refresh(clock_.now(), resolver);
   caches_ = find_volatile_caches(config_.pools, survey_.reports());
   log_findings();
-  survey_.ask(disk_queries(usages_in(config_.pools)));
+  survey_.ask(lasting_queries(usages_in(config_.pools)));
   surveyed_at_ = Instant::min();
 }
 
-// The LVM query is repeated only if it failed, because LVM's programs read every disk.
 void PoolStorage::poll() {
   if (clock_.now() < surveyed_at_ + kSurveyInterval || !surveyed()) return;
   surveyed_at_ = clock_.now();
-  survey_.forget_zfs_settings();
-  survey_.ask(zfs_queries(usages_in(config_.pools)));
-  if (survey_.reports().unanswered.contains("lvm/")) survey_.ask(disk_queries(usages_in(config_.pools)));
+  survey_.ask_again(usages_in(config_.pools));
   if (survey_.idle()) review_in_background();
 }
 

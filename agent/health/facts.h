@@ -9,7 +9,7 @@
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/health/holds/hold_notes.h"
-#include "agent/health/readiness/need_check.h"
+#include "agent/health/readiness/readiness_call.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {

@@ -19,6 +19,11 @@ bool is_scsi_disk(const BlockDevice& device) {
   return std::ranges::all_of(device.members(), is_scsi_disk);
 }
 
+bool is_assembled_array(const BlockDevice& device) {
+  const std::string state = device.attribute("md/array_state");
+  return !state.empty() && state != "clear" && state != "inactive";
+}
+
 bool accepts_commands(const BlockDevice& device) {
   const std::string state = device.attribute("device/state");
   return state.empty() || state == "running";
@@ -28,6 +33,17 @@ std::optional<BlockDevice> multipath_map_of(const BlockDevice& device) {
   const std::vector<BlockDevice> holders = device.holders();
   const auto map = std::ranges::find_if(holders, is_multipath_map);
   return map == holders.end() ? std::nullopt : std::optional(*map);
+}
+
+std::string claim_problem(const BlockDevice& device, const std::vector<BlockDevice>& harmless) {
+  for (const BlockDevice& claimed : {device, device.whole_disk().value_or(device)}) {
+    for (const BlockDevice& holder : claimed.holders()) {
+      if (std::ranges::count(harmless, holder) == 0)
+        return holder.display_name() + " has claimed " + claimed.display_name() +
+               "; remove that map, or name it in the configuration";
+    }
+  }
+  return {};
 }
 
 std::optional<BlockDevice> partitioned_disk(const BlockDevice& device) {

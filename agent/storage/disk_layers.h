@@ -11,10 +11,14 @@ namespace hapair::agent {
 
 // Also true for a multipath map of SCSI disks.
 bool is_scsi_disk(const BlockDevice& device);
+bool is_assembled_array(const BlockDevice& device);
 // False for a SCSI path that is blocked or offline. A command to it would wait for its recovery.
 bool accepts_commands(const BlockDevice& device);
 // The multipath map that has this device as a path, if any.
 std::optional<BlockDevice> multipath_map_of(const BlockDevice& device);
+// A map on the device or on its whole disk keeps a mount or a target from claiming it. Returns "PROBLEM; REMEDY", or
+// an empty text if all maps are among `harmless`.
+std::string claim_problem(const BlockDevice& device, const std::vector<BlockDevice>& harmless = {});
 // The disk or multipath map that has this device as a partition, if any.
 std::optional<BlockDevice> partitioned_disk(const BlockDevice& device);
 std::vector<BlockDevice> partitions_of(const BlockDevice& disk);

@@ -10,9 +10,10 @@
 #include <chrono>
 #include <thread>
 
+#include "agent/storage/disk_layers.h"
 #include "agent/storage/holder_names.h"
+#include "agent/storage/layer.h"
 #include "agent/storage/resolver.h"
-#include "agent/storage/tool_reports.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::agent {
@@ -22,11 +23,6 @@ constexpr std::chrono::milliseconds kFirstPause(4);
 constexpr int kPauses = 9;  // each twice as long as the one before: two seconds in all
 
 using Holder = std::optional<std::string>;
-
-bool is_assembled_array(const BlockDevice& device) {
-  const std::string state = device.attribute("md/array_state");
-  return !state.empty() && state != "clear" && state != "inactive";
-}
 
 // True for devices that write even if nobody has them open. Multipath maps, partition maps and plain volumes do not.
 bool writes_unopened(const BlockDevice& device) {
@@ -92,26 +88,15 @@ class HolderSearch {
     if (item.starts_with("id:")) return add_device(BlockDevice::with_id(item.substr(3)));
     const std::optional<Usage> usage = Usage::parse(item);
     if (!usage) return fmt::format("\"{}\" cannot be checked", item);
-    if (usage->kind == Usage::Kind::active_volumes) return active_volume(usage->name);
-    if (usage->kind == Usage::Kind::zfs_pool && is_zfs_pool_imported(usage->name))
-      return "the ZFS pool " + usage->name + " is imported";
-    const std::optional<BlockDevice> device = resolver_.device_of(*usage);
-    if (usage->kind == Usage::Kind::md_array && device && is_assembled_array(*device))
-      return "the array " + usage->name + " is assembled";
-    return add_device(device);
+    const StorageLayer* layer = layer_for(usage->kind);
+    if (Holder holder = layer == nullptr ? Holder() : layer->holder(usage->name, resolver_)) return holder;
+    return add_device(resolver_.device_of(*usage));
   }
 
   Holder add_device(const std::optional<BlockDevice>& device) {
     if (!device) return std::nullopt;
     const Locations& locations = resolver_.locations_of(*device);
     wanted_.insert(locations.begin(), locations.end());
-    return std::nullopt;
-  }
-
-  Holder active_volume(const std::string& name) {
-    for (const BlockDevice& device : resolver_.devices()) {
-      if (contains_location(name, device.volume_name())) return "the volume " + device.volume_name() + " is active";
-    }
     return std::nullopt;
   }
 

@@ -1,12 +1,13 @@
-// Finds the block devices that hold a volume group, a ZFS pool or an md array, whether it is active on this node or
-// not. It runs LVM, ZFS and mdadm tools, which read the disks and may block. Nothing is written to a disk.
+// What the storage layers share when they search for their disks. Nothing is written to a disk.
 #pragma once
 
+#include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
-#include <cstdint>
 #include "agent/storage/block_device.h"
+#include "agent/storage/tool_output.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -15,15 +16,29 @@ struct Members {
   std::vector<BlockDevice> devices{};
   std::string gap{};         // why the list may lack a disk that the partner can write to; empty if it is complete
   bool only_absent = false;  // the gap is that a disk was not found, and not that the search failed
+
+  // These are complete only with DiskScope::all.
+  bool needs_all = false;  // it cannot start with the gap, or if one of the devices fails
+  std::size_t parts = 0;   // how many of the groups of disks that a start needs were found; zero if unknown
+  std::string identity{};  // differs for another one of the same name
+
+  // Ignores a path that is not a block device.
+  void add(const std::string& path);
 };
 
 enum class DiskScope : std::uint8_t { scsi, all };
 
-// `wait_limit` applies to each program.
-Members members_of_volume_group(const std::string& group, Duration wait_limit);
-Members members_of_zfs_pool(const std::string& pool, Duration wait_limit, DiskScope scope = DiskScope::scsi);
-// `configuration` is the mdadm.conf that has the array's UUID.
-Members members_of_array(const std::string& array, const std::string& configuration, Duration wait_limit,
-                         DiskScope scope = DiskScope::scsi);
+struct MemberSearch {
+  std::string name;
+  std::string detail{};   // as in Need
+  Duration wait_limit{};  // for each program
+  DiskScope scope = DiskScope::scsi;
+  std::string served_identity{};  // Members::identity on the partner, if that serves it now
+
+  // The program's output.
+  [[nodiscard]] std::expected<std::string, std::string> ask(const std::vector<std::string>& words) const;
+  // Scans only disks and their partitions, so that a client's data on an exported volume is not taken for a member.
+  [[nodiscard]] std::expected<std::vector<Signature>, std::string> scan() const;
+};
 
 }  // namespace hapair::agent

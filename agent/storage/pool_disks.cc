@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "agent/storage/disk_layers.h"
-#include "agent/storage/member_search.h"
+#include "agent/storage/layer.h"
 #include "ccm/base/join.h"
 
 namespace hapair::agent {
@@ -27,7 +27,7 @@ class DiskCollector {
     }
     const std::optional<BlockDevice> partitioned = partitioned_disk(device);
     const BlockDevice whole = partitioned.value_or(device);
-    if (whole.kernel_name().starts_with("zd") && has_zfs()) return;
+    if (is_volume_of_a_layer(whole)) return;
     if (is_scsi_disk(whole)) {
       used_.push_back(device);
       const BlockDevice disk = multipath_map_of(whole).value_or(whole);
@@ -60,8 +60,12 @@ class DiskCollector {
     return disk.display_name() + " also has partitions that the pool does not use";
   }
 
-  [[nodiscard]] bool has_zfs() const {
-    return std::ranges::any_of(storage_, [](const std::string& item) { return item.starts_with("zfs:"); });
+  [[nodiscard]] bool is_volume_of_a_layer(const BlockDevice& device) const {
+    return std::ranges::any_of(storage_, [&device](const std::string& item) {
+      const StorageLayer* layer = layer_named(item);
+      return layer != nullptr && !layer->traits.volume_name.empty() &&
+             device.kernel_name().starts_with(layer->traits.volume_name);
+    });
   }
 
   [[nodiscard]] bool uses_all_of(const BlockDevice& disk, const BlockDevice& also) const {
@@ -87,12 +91,9 @@ PoolDisks find_pool_disks(const std::vector<std::string>& storage, Duration wait
   DiskCollector collector(storage);
   for (const std::string& item : storage) {
     const std::string name = item.substr(item.find(':') + 1);
-    if (item.starts_with("lvm:")) {
-      collector.add(members_of_volume_group(name, wait_limit));
-    } else if (item.starts_with("zfs:")) {
-      collector.add(members_of_zfs_pool(name, wait_limit));
-    } else if (item.starts_with("md:")) {
-      collector.add(members_of_array(name.substr(0, name.find(' ')), name.substr(name.find(' ') + 1), wait_limit));
+    if (const StorageLayer* layer = layer_named(item)) {
+      const std::size_t end = std::min(name.find(' '), name.size());
+      collector.add(layer->members({name.substr(0, end), name.substr(std::min(end + 1, name.size())), wait_limit}));
     } else if (const auto device = BlockDevice::at(name)) {
       collector.add(*device);
     }

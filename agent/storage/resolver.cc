@@ -6,6 +6,8 @@
 #include <ranges>
 #include <utility>
 
+#include "agent/storage/layer.h"
+
 namespace hapair::agent {
 namespace {
 
@@ -16,17 +18,6 @@ std::string with_partition_split(std::string path) {
   const std::size_t at = path.rfind("-part");
   if (at != std::string::npos && path.find_first_not_of("0123456789", at + 5) == std::string::npos) path[at] = '/';
   return path;
-}
-
-// The location of an LVM or ZFS volume, from its path alone, so it need not be active. Empty for other paths.
-std::string volume_location(const std::string& path) {
-  constexpr std::string_view kDev = "/dev/";
-  if (!path.starts_with(kDev)) return {};
-  const std::string rest = path.substr(kDev.size());
-  const std::string first = rest.substr(0, rest.find('/'));
-  if (first == "zvol") return "zfs" + with_partition_split(rest.substr(first.size()));
-  if (std::ranges::count(rest, '/') != 1) return {};
-  return "lvm/" + (first == "mapper" ? volume_of_map(rest.substr(first.size() + 1)) : rest);
 }
 
 // Some bridges and emulators give all their disks the same WWID. So only these forms are used, combined with the size.
@@ -181,8 +172,14 @@ Locations Resolver::device_locations(const Usage& usage) {
   Locations locations = device ? locations_of(*device) : Locations{};
   const std::string followed = follow(usage.name).path;
   locations.insert("path" + (followed.starts_with("/dev/") ? with_partition_split(followed) : followed));
-  const std::string volume = volume_location(std::filesystem::path(usage.name).lexically_normal());
-  if (volume.starts_with("zfs/") || (!volume.empty() && !device)) locations.merge(with_members(volume));
+  for (const StorageLayer* layer : storage_layers()) {
+    const std::string volume = layer->volume_at(std::filesystem::path(usage.name).lexically_normal());
+    if (volume.empty()) continue;
+    const bool hides_disks = !layer->traits.volume_name.empty();
+    const std::string location = std::string(layer->traits.prefix) + "/" + volume;
+    if (hides_disks || !device) locations.merge(with_members(hides_disks ? with_partition_split(location) : location));
+    break;
+  }
   return locations;
 }
 

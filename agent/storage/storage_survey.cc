@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/base/os/process_table.h"
+#include "agent/storage/layer.h"
 
 namespace hapair::agent {
 
@@ -16,9 +17,12 @@ void StorageSurvey::ask(const std::vector<ToolQuery>& queries) {
   if (idle() && !waiting_.empty()) run_next();
 }
 
-void StorageSurvey::forget_zfs_settings() {
-  reports_.zfs_sync.clear();
-  std::erase_if(reports_.unanswered, [](const std::string& subject) { return subject.starts_with("zfs/"); });
+void StorageSurvey::ask_again(const Usages& usages) {
+  for (const StorageLayer* layer : storage_layers()) {
+    if (layer->traits.asked_while_active) reports_.forget_settings(std::string(layer->traits.prefix) + "/");
+  }
+  ask(repeated_queries(usages));
+  if (!reports_.unanswered.empty()) ask(lasting_queries(usages));
 }
 
 void StorageSurvey::run_next() {

@@ -1,4 +1,4 @@
-// Keeps the reports of LVM and ZFS up to date in the background, one program at a time.
+// Keeps the reports of the storage layers up to date in the background, one program at a time.
 #pragma once
 
 #include <deque>
@@ -17,8 +17,8 @@ class StorageSurvey {
   StorageSurvey(ProcessRunner& runner, std::function<void()> on_reports);
 
   void ask(const std::vector<ToolQuery>& queries);
-  // Clears the ZFS sync settings, so that none remain for a ZFS pool that is no longer imported here.
-  void forget_zfs_settings();
+  // Renews the answers that can change. The other queries read every disk, so they are repeated only if they failed.
+  void ask_again(const Usages& usages);
   [[nodiscard]] bool idle() const { return !process_; }
   [[nodiscard]] const ToolReports& reports() const { return reports_; }
 

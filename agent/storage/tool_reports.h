@@ -1,7 +1,7 @@
-// What only the programs of LVM, ZFS and DRBD can tell: the disks below their storage, and how a volume caches writes.
+// What only the programs of the storage layers can tell: the disks below their storage, and how a volume caches writes.
 #pragma once
 
-#include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -14,28 +14,27 @@ namespace hapair::agent {
 
 struct ToolReports {
   MemberDisks members;
-  std::set<std::string> thin_volumes;           // "GROUP/VOLUME"
-  std::map<std::string, std::string> zfs_sync;  // the value of the ZFS property `sync`, by dataset or volume
-  std::set<std::string> unanswered;             // "lvm/" and "zfs/POOL", if the last query of their caches failed
+  std::map<std::string, std::string> cache_settings;  // by location; only its layer knows what a value means
+  std::set<std::string> unanswered;                   // the subjects of the queries that failed last time
+
+  // Resolves the path now, because the names of disks can change.
+  void add_member(const std::string& container, const std::string& path, Resolver& resolver);
+  void forget_settings(const std::string& prefix);
 };
 
 struct ToolQuery {
-  enum class Kind : std::uint8_t { lvm_disks, lvm_volumes, zfs_disks, zfs_sync, drbd_disk };
-  Kind kind = Kind::lvm_disks;
-  std::string name{};  // of the ZFS pool or DRBD resource
+  std::vector<std::string> words;  // of a command that changes nothing
+  std::function<void(const std::string& output, ToolReports&)> read{};
+  std::string subject{};  // for a query of cache settings: the location that it covers
 
-  // The query changes nothing and takes no LVM lock.
-  [[nodiscard]] std::vector<std::string> words() const;
   [[nodiscard]] ProcessSpec call() const;
   // A query that failed leaves the earlier answers as they are.
   void take(const ProcessResult& result, ToolReports& reports) const;
 };
 
-// The queries for this storage. Those of LVM and DRBD have lasting answers. Those of ZFS cover only the ZFS pools that
-// are imported on this node.
-std::vector<ToolQuery> disk_queries(const Usages& usages);
-std::vector<ToolQuery> zfs_queries(const Usages& usages);
-bool is_zfs_pool_imported(const std::string& pool);
+// The queries whose answers last, and those that must be repeated (see LayerTraits::asked_while_active).
+std::vector<ToolQuery> lasting_queries(const Usages& usages);
+std::vector<ToolQuery> repeated_queries(const Usages& usages);
 // Runs all of those queries, and waits for them.
 ToolReports ask_tools(const Usages& usages);
 

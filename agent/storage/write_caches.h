@@ -15,6 +15,10 @@ struct CacheFinding {
   bool certain = true;
 };
 using CacheRisk = std::optional<CacheFinding>;
+CacheRisk unknown_cache(const std::string& name, const char* program);
+
+// How a server writes to its storage. These match the four checks of CacheSearch, in order.
+enum class CacheUse : std::uint8_t { device, flushed, flushed_tree, unflushed_tree };
 
 class CacheSearch {
  public:
@@ -31,7 +35,7 @@ class CacheSearch {
   bool is_device(const std::string& path);
 
  private:
-  [[nodiscard]] bool zfs_unanswered(const std::string& dataset) const;
+  [[nodiscard]] CacheRisk of_mount(const MountEntry* mount, CacheUse use) const;
 
   Resolver resolver_;
   const ToolReports& reports_;

@@ -1,7 +1,8 @@
 # What hapaird knows about the types. The file with the registry is compiled alone, so that a test can extend it.
 hapair_library(hapair_agent_types UNITY
   ALONE resource_type.cc
-  SOURCES access_change.cc needs.cc pool_usages.cc resource_type.cc served_storage.cc type_name.cc
+  SOURCES access_change.cc needs.cc pool_usages.cc rehearsal.cc resource_type.cc served_storage.cc type_name.cc
+          block/block_rehearsal.cc lvm/lvm_rehearsal.cc lvm/lvm_settings.cc
           address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
           lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
           reservation/reservation_type.cc smb/smb_type.cc zfs/zfs_type.cc
@@ -11,7 +12,7 @@ hapair_library(hapair_agent_types UNITY
 hapair_library(hapair_agent_type_setup FRONT_END UNITY
   ALONE setup/type_setup.cc
   SOURCES setup/growth.cc setup/new_storage.cc setup/plan_text.cc setup/preparation.cc setup/recipe.cc setup/share_list.cc
-          setup/type_setup.cc filesystem/filesystem_growth.cc lvm/lvm_growth.cc
+          setup/type_setup.cc block/export_preparation.cc filesystem/filesystem_growth.cc lvm/lvm_growth.cc
           address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
           filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
@@ -24,14 +25,14 @@ hapair_library(hapair_agent_files UNITY
           nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
-pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
+pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount blkid)
 hapair_library(hapair_agent_file_actions UNITY
-  ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_point.cc
+  ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
   SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
-          filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
-          smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
+          filesystem/mount_checks.cc filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
+          smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc zfs/dataset_copies.cc
   LINKS PkgConfig::MOUNT fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)
@@ -40,7 +41,7 @@ target_link_options(hapair-files PRIVATE -Wl,--as-needed)
 
 hapair_library(hapair_agent_block UNITY
   SOURCES block/backing_disks.cc block/configfs.cc block/target_settings.cc iscsi/chap_file.cc iscsi/lio_target.cc
-          nvme/nvme_target.cc
+          block/client_volumes.cc block/port_eviction.cc nvme/nvme_target.cc
   LINKS fmt::fmt hapair_agent_os Threads::Threads
-  PUBLIC_LINKS hapair_agent_files hapair_ccm_base)
+  PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_ccm_base)
 hapair_program(hapair-block IN agent/block SOURCES block/program/main.cc LINKS hapair_agent_block)

@@ -13,19 +13,29 @@ constexpr std::array<std::string_view, 13> kNeedKinds{"program", "module",  "sys
                                                       "port",    "account", "same-disk", "disk", "redundant-disk",
                                                       "lvm",     "zfs",     "md"};
 
-bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource) {
+bool follows(const PoolConfig& pool, const ResourceConfig& resource, bool (*matches)(const ResourceConfig&)) {
   std::set<std::size_t> seen;
   for (std::vector<std::size_t> open = resource.after; !open.empty();) {
     const std::size_t index = open.back();
     open.pop_back();
     if (!seen.insert(index).second) continue;
-    if (namesake_of(pool.resources[index]).traits.creates_storage) return false;
+    if (matches(pool.resources[index])) return true;
     open.insert(open.end(), pool.resources[index].after.begin(), pool.resources[index].after.end());
   }
-  return true;
+  return false;
 }
 
 }  // namespace
+
+bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource) {
+  return !follows(pool, resource, [](const ResourceConfig& each) { return namesake_of(each).traits.creates_storage; });
+}
+
+bool follows_unknown_work(const PoolConfig& pool, const ResourceConfig& resource) {
+  return follows(pool, resource, [](const ResourceConfig& each) {
+    return each.kind == ResourceKind::systemd || type_of(each).traits.name.empty();
+  });
+}
 
 std::string Need::text() const {
   return std::string(kNeedKinds.at(std::to_underlying(kind))) + ":" + name + ":" + detail;

@@ -40,5 +40,9 @@ struct Need {
 
 // Sorted. Storage that an earlier resource of the pool creates is left out.
 std::vector<Need> needs_of(const PoolConfig& pool);
+// False if an earlier resource may create its storage.
+bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource);
+// True if it starts after a unit or an unknown agent, which may set up anything for it.
+bool follows_unknown_work(const PoolConfig& pool, const ResourceConfig& resource);
 
 }  // namespace hapair::agent

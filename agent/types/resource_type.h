@@ -14,6 +14,7 @@
 #include "agent/types/access_list.h"
 #include "agent/types/needs.h"
 #include "agent/types/pool_config.h"
+#include "agent/types/rehearsal.h"
 #include "ccm/config/document.h"
 
 namespace hapair::agent {
@@ -58,6 +59,9 @@ class ResourceType {
   [[nodiscard]] virtual bool in_kernel(const ResourceConfig& resource) const = 0;
   // Why it can acknowledge a write that a failure of the node would lose.
   [[nodiscard]] virtual CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const = 0;
+  // Runs the first steps of its start, once the node has the pool's needs. Either node may be serving or starting the
+  // pool, so it must neither write to the pool nor open its disks exclusively.
+  virtual void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const = 0;
 
   // A problem here, or one of these names in two pools, keeps hapaird from starting. So neither may grow for a released
   // type.
@@ -98,7 +102,7 @@ class ResourceType {
   ~ResourceType() = default;
 };
 
-// A type that caches no writes, and uses at most what one parameter names.
+// A type that caches no writes, has no step that can be rehearsed, and uses at most what one parameter names.
 class PlainType final : public ResourceType {
  public:
   enum class Runs : std::uint8_t { in_processes, in_kernel };
@@ -111,6 +115,7 @@ class PlainType final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return runs_ == Runs::in_kernel; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 
  private:
   Runs runs_;

@@ -9,7 +9,7 @@
 #include <optional>
 #include <ranges>
 #include "agent/storage/disk_layers.h"
-#include "agent/storage/tool_reports.h"
+#include "agent/storage/layer.h"
 #include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
@@ -75,7 +75,8 @@ class PoolLayers {
   // False while a reload has yet to replace them.
   bool are_mounted() {
     return !mounts_change_ && std::ranges::all_of(provided_, [this](const Usage& storage) {
-      if (storage.kind == Usage::Kind::zfs_pool) return is_zfs_pool_imported(storage.name);
+      if (storage.kind == Usage::Kind::zfs_pool)
+        return layer_for(storage.kind)->holder(storage.name, resolver_).has_value();
       return storage.kind != Usage::Kind::mount_point || resolver_.mount_at(storage.name) != nullptr;
     });
   }

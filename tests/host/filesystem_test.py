@@ -42,7 +42,8 @@ class WithDisk(unittest.TestCase):
 
     def begin(self, action, **more):
         settings = {f"OCF_RESKEY_{key}": value for key, value in (self.settings | more).items()}
-        return subprocess.Popen([AGENT, action], env=os.environ | settings, stderr=subprocess.PIPE, text=True)
+        return subprocess.Popen([AGENT, action], env=os.environ | settings, stdout=subprocess.DEVNULL,
+                                stderr=subprocess.PIPE, text=True)
 
     def act(self, action, **more):
         agent = self.begin(action, **more)
@@ -214,6 +215,12 @@ class OtherNamespaces(WithDisk):
         for process in sandboxes:
             self.assertIn("unrelated", Path(f"/proc/{process.pid}/mounts").read_text())
 
+    def test_a_stop_outruns_a_process_that_keeps_starting_users(self):
+        self.must("start")
+        spawner = self.sandbox("env", 'echo; while :; do (trap "" TERM; cd "$0"; sleep 5) >&- & sleep 0.01; done')
+        self.expect_free_after_stop(spared=[spawner], ended=[self.start_user(
+            f"os.chdir('{self.point}'); time.sleep(0.5)")])
+
     def test_the_mount_point_keeps_its_files_and_attributes(self):
         (self.point / "hidden").write_text("kept")
         self.point.chmod(0o2750)
@@ -279,6 +286,44 @@ class OtherNamespaces(WithDisk):
         sandbox = self.sandbox(ROOTLESS)
         run("umount", self.point)
         self.expect_free_after_stop(spared=[sandbox])
+
+
+class Rehearsals(WithDisk):
+    def expect_refusal(self, text, **more):
+        self.assertEqual(self.act("rehearse", CRM_meta_has_disk="yes", **more), 1)
+        self.assertIn(text, self.said)
+        self.assertEqual(self.act("start", **more), 1)
+
+    def test_it_changes_nothing(self):
+        device = self.make_disk()
+        before = run("cksum", device)
+        self.must("rehearse", CRM_meta_has_disk="yes", options="defaults,noatime,nofail,x-own,data=ordered,discard")
+        self.assertEqual((run("cksum", device), self.point.exists()), (before, False))
+
+    def test_it_refuses_what_a_start_refuses(self):
+        self.make_disk("xfs")
+        self.expect_refusal("refuses the mount option nobarrier", options="nobarrier")
+        self.expect_refusal("cannot load the file system nofs", fstype="nofs")
+        self.expect_refusal("has no ext4 file system", fstype="ext4")
+        self.expect_refusal("/dev/null is not a folder", directory="/dev/null/pool")
+        run("chattr", "+i", self.point)
+        self.addCleanup(run, "chattr", "-i", self.point)
+        self.expect_refusal("cannot create", directory=f"{self.point}/below")
+
+    def test_a_mounted_clone_is_ignored_but_not_a_second_path(self):
+        device = self.make_disk("xfs")
+        image, clone, backup = self.folder / "xfs0.img", self.folder / "clone", self.folder / "backup"
+        run("cp", "--sparse=always", image, clone)
+        run("mount", "--mkdir", clone, backup)
+        self.addCleanup(run, "umount", backup)
+        for action in ("rehearse", "start", "stop"):
+            self.must(action, CRM_meta_has_disk="yes")
+        run("umount", backup)
+        second = run("losetup", "--find", "--show", image)
+        run("mount", second, backup)
+        run("losetup", "--detach", second)
+        self.expect_refusal(f"the UUID of {device} is mounted on {backup}")
+        self.assertIn("duplicate UUID", self.said)
 
 
 class SynchronousMount(WithDisk):

@@ -19,6 +19,11 @@ class AgentNames(unittest.TestCase):
         for code in ('names{"ZFS"}', 'type == "ocf:heartbeat:anything"', 'resource.agent == "drbd"', 'each.is("drbd")'):
             self.assertEqual(status_for(code), 1, code)
 
+    def test_a_tool_or_path_of_a_layer_fails(self):
+        for code in ('{"zfs", "list"}', '{"lvm", "systemid"}', '"run: drbdadm up"', '"/proc/spl/kstat"', '"/dev/zvol/"',
+                     '"/proc/drbd"', '"vgchange"', 'program_named("lvm")'):
+            self.assertEqual(status_for(code), 1, code)
+
     def test_comments_sentences_and_command_names_pass(self):
         for code in ('// "ocf:heartbeat:ZFS"', '"the ZFS pool"', 'line.add_group("drbd")'):
             self.assertEqual(status_for(code), 0, code)

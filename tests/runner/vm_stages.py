@@ -13,7 +13,7 @@ FAILURES = {
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
-DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off", "join": "busy join",
+DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join",
                 "repair": "survivor"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
@@ -46,6 +46,7 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-upgrade-leases", "an upgrade from 0.4.0 under leases", "stacks --leased-release=276b64d5"),
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
+        vm("vm-spoilers", "what health says about a spoiled standby or owner", "spoilers"),
         *failures,
         *in_parts("vm-drbd", "pools on DRBD", "drbd --setup plain", "--case", DRBD),
         *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),

@@ -42,6 +42,12 @@ class LayersCases(DrbdCases):
             said = server.must("pvs --foreign --noheadings -o pv_name 2>/dev/null", LONG_S).split()
             expect(said == ["/dev/drbd101"] * (server is self.lab.beta),
                    f"LVM on {server.node} does not see the disk below DRBD: {said}")
+        server = self.lab.alpha
+        server.must("""echo 'devices { global_filter = ["r|^/dev/zd|"] }' >>/etc/lvm/lvm.conf""")
+        wait("health names the hidden filter", lambda: "replaces a newer one" in " ".join(
+            server.run("hapair health", LONG_S)[1].split()))
+        said = server.must("hapair prepare && lvmconfig devices/global_filter", LONG_S)
+        expect("/dev/zd" in said and "virtio-" in said, f"prepare joins both filters: {said}")
 
     def grow(self, owner):
         """From the standby. The second run must change nothing."""

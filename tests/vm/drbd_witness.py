@@ -26,7 +26,7 @@ class WitnessLab(DrbdLab):
 
 class WitnessCases(DrbdCases):
     lab_class = WitnessLab
-    faults = ("mains", "witness-lost", "split", "cut-off", "hang", "busy", "survivor", "join")
+    faults = ("mains", "witness-lost", "split", "cut-off", "taken-down", "hang", "busy", "survivor", "join")
     procedures = ()
     init_options = "--mailbox /dev/disk/by-id/virtio-mailbox"
 
@@ -119,6 +119,17 @@ class WitnessCases(DrbdCases):
         victim.wait_multi_user()
         self.expect_no_fence()
         expect(self.lab.power[survivor].boots == survivor_boots, f"{survivor.node} was not reset")
+
+    def taken_down(self, victim):
+        """An administrator removes the standby's device, and an account takes its port."""
+        name = self.pool_of(self.partner_of(victim)).name
+        port = victim.must(f"drbdadm --dry-run connect {name}").split("ipv4:")[1].split()[0].split(":")[1]
+        victim.must("systemd-run --collect --unit squatter --uid nobody python3 -c 'import socket, time; "
+                    f"s = socket.create_server((str(), {port})); time.sleep(900)'")
+        wait("the account has the port", lambda: victim.must(f"ss -Hltn sport {port}").strip(), 60)
+        victim.must(f"drbdadm down {name}", LONG_S)
+        wait("DRBD has its port back", lambda: victim.run("systemctl is-active squatter")[0] != 0, 120)
+        self.expect_no_fence()
 
     def busy(self, victim):
         """Readers keep the kernel's storage threads running, and other services want the processor too."""

@@ -8,11 +8,14 @@ namespace hapair::agent {
 namespace {
 
 constexpr int kMaxRunningChecks = 2;
+// A rehearsal starts programs, so only every third check includes it.
+constexpr Duration kRehearsalInterval = std::chrono::seconds(50);
 
 // LVM's and ZFS's programs read every disk, so they run less often.
 Duration check_interval(const std::vector<Need>& needs, bool has_gaps) {
-  const bool scans = needs.back().kind >= Need::Kind::volume_group;
-  return std::chrono::seconds(has_gaps ? 3 : 12) * (scans ? 5 : 1);
+  if (needs.empty()) return has_gaps ? std::chrono::seconds(3) : kRehearsalInterval;
+  if (needs.back().kind >= Need::Kind::volume_group) return std::chrono::seconds(has_gaps ? 15 : 55);
+  return std::chrono::seconds(has_gaps ? 3 : 17);
 }
 
 }  // namespace
@@ -24,15 +27,35 @@ ReadinessWatch::ReadinessWatch(const Clock& clock, ProcessRunner& runner, std::s
 void ReadinessWatch::configure(const std::vector<PoolConfig>& pools) {
   pools_.resize(pools.size());
   for (PoolIndex i = 0; i < pools.size(); ++i) {
-    if (std::vector<Need> needs = needs_of(pools[i]); needs != pools_[i].needs) pools_[i] = {std::move(needs)};
+    Pool next{needs_of(pools[i]), rehearsal_input(pools[i])};
+    if (next.needs != pools_[i].needs) {
+      pools_[i] = std::move(next);
+    } else if (std::exchange(pools_[i].resources, next.resources) != next.resources) {
+      pools_[i].ask_again();
+    }
   }
   poll();
 }
 
-void ReadinessWatch::set_reported_needs(PoolIndex pool, std::vector<Need> needs) {
-  if (pool >= pools_.size() || needs == pools_[pool].reported) return;
-  pools_[pool].reported = std::move(needs);
-  pools_[pool].due = {};
+// A move or a takeover ends the owner's facts. That needs no check, which would only compete with the start.
+void ReadinessWatch::set_reported(PoolIndex index, std::vector<Need> needs, OwnerFacts owners) {
+  if (index >= pools_.size()) return;
+  Pool& pool = pools_[index];
+  if (needs != pool.reported) pool.due = {};
+  if (owners != pool.owners && !owners.empty()) pool.ask_again();
+  pool.reported = std::move(needs);
+  pool.owners = std::move(owners);
+}
+
+// The storage may be replaced while the pool is stopped, so only a check of the served pool gives facts.
+void ReadinessWatch::set_served(PoolIndex index, bool served) {
+  constexpr Duration kTimeToSettle = std::chrono::seconds(10);
+  if (index >= pools_.size() || served == (pools_[index].served_since != Instant::max())) return;
+  Pool& pool = pools_[index];
+  pool.served_since = served ? clock_.now() : Instant::max();
+  pool.facts.clear();
+  pool.rehearsal_due = {};
+  pool.due = std::min(pool.due, clock_.now() + kTimeToSettle);
 }
 
 void ReadinessWatch::hurry() {
@@ -44,23 +67,29 @@ void ReadinessWatch::poll() {
   auto running = std::ranges::count_if(pools_, [](const Pool& pool) { return pool.running != nullptr; });
   for (PoolIndex i = 0; i < pools_.size() && running < kMaxRunningChecks; ++i) {
     Pool& pool = pools_[i];
-    if (pool.needs.empty() || pool.running || clock_.now() < pool.due) continue;
+    if (pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
     std::vector<Need> needs = pool.reported;  // first, so that a hung user database is not taken for a hung disk
     needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
-    pool.running = runner_.run(readiness_call(program_, needs), std::bind_front(&ReadinessWatch::on_result, this, i));
+    const bool rehearses = clock_.now() >= pool.rehearsal_due;
+    if (rehearses) pool.rehearsal_due = clock_.now() + kRehearsalInterval;
+    pool.due = Instant::max();
+    pool.running = runner_.run(readiness_call(program_, needs, rehearses ? pool.resources : "", pool.owners),
+                               std::bind_front(&ReadinessWatch::on_result, this, i, rehearses));
     ++running;
   }
 }
 
 // A new gap must be seen twice, because the partner may be changing the metadata that the check reads. A read that
 // cannot be killed is not repeated.
-void ReadinessWatch::on_result(PoolIndex index, const ProcessResult& result) {
+void ReadinessWatch::on_result(PoolIndex index, bool rehearsed, const ProcessResult& result) {
   Pool& pool = pools_[index];
-  std::vector<ReadinessGap> gaps = gaps_in(result);
+  auto [gaps, facts, rehearsal_passed] = readiness_in(result);
+  if (rehearsed && result.started_at >= pool.served_since) pool.facts = std::move(facts);
+  if (rehearsed && !rehearsal_passed) pool.rehearsal_due = {};
   pool.blocked_group = result.left_behind;
   pool.suspect = !gaps.empty() && pool.gaps.empty() && !pool.suspect && result.end != ProcessResult::End::timed_out;
-  pool.due = clock_.now() + (pool.suspect ? Duration{} : check_interval(pool.needs, !gaps.empty()));
+  pool.due = std::min(pool.due, clock_.now() + (pool.suspect ? Duration{} : check_interval(pool.needs, !gaps.empty())));
   if (!pool.suspect) {
     pool.gaps = std::move(gaps);
     pool.checked = true;

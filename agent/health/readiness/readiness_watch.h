@@ -9,7 +9,7 @@
 #include "agent/base/os/process.h"
 #include "agent/config/policy_config.h"
 #include "agent/core/model/model.h"
-#include "agent/health/readiness/need_check.h"
+#include "agent/health/readiness/readiness_call.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
@@ -22,12 +22,15 @@ class ReadinessWatch {
   // A pool whose needs are the same keeps its result.
   void configure(const std::vector<PoolConfig>& pools);
   // What the partner has found that the pool needs. It is checked with the rest.
-  void set_reported_needs(PoolIndex pool, std::vector<Need> needs);
+  void set_reported(PoolIndex index, std::vector<Need> needs, OwnerFacts owners);
+  void set_served(PoolIndex index, bool served);
   // Starts the checks that are due. Call every second.
   void poll();
   void hurry();
 
   [[nodiscard]] const std::vector<ReadinessGap>& gaps(PoolIndex pool) const { return pools_.at(pool).gaps; }
+  // Empty unless this node serves the pool.
+  [[nodiscard]] const OwnerFacts& facts(PoolIndex pool) const { return pools_.at(pool).facts; }
   // A bit for each pool that cannot start.
   [[nodiscard]] std::uint16_t unready() const;
   [[nodiscard]] bool all_checked() const;
@@ -35,16 +38,24 @@ class ReadinessWatch {
  private:
   struct Pool {
     std::vector<Need> needs;
+    std::string resources{};  // from rehearsal_input()
     std::vector<Need> reported{};
+    OwnerFacts owners{};
+    OwnerFacts facts{};
+    Instant served_since = Instant::max();
+    Instant rehearsal_due{};
     std::vector<ReadinessGap> gaps{};
     bool checked = false;
     bool suspect = false;  // the last check found a gap that a second one must confirm
     Instant due{};
     int blocked_group = 0;  // the process group of a check that hangs in the kernel
     std::unique_ptr<RunningProcess> running{};
+
+    // Also if a check is running now.
+    void ask_again() { due = rehearsal_due = {}; }
   };
 
-  void on_result(PoolIndex index, const ProcessResult& result);
+  void on_result(PoolIndex index, bool rehearsed, const ProcessResult& result);
 
   const Clock& clock_;
   ProcessRunner& runner_;

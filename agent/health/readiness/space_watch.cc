@@ -6,6 +6,7 @@
 #include <utility>
 #include "agent/base/os/process_table.h"
 #include "agent/base/os/run_to_end.h"
+#include "agent/storage/layer.h"
 #include "agent/types/pool_usages.h"
 
 namespace hapair::agent {
@@ -48,11 +49,12 @@ void SpaceWatch::poll(std::size_t index, const PoolConfig& pool, bool served) {
   if (state.running || clock_.now() < state.due || (state.blocked_group != 0 && group_exists(state.blocked_group)))
     return;
   state.due = clock_.now() + kSpaceInterval;
-  std::vector<std::string> words{"zfs", "list", "-Hp", "-o", "used,available,name", "--"};
-  std::vector<std::string> names = names_of(pool, Usage::Kind::zfs_pool);
-  if (names.empty()) {
-    words = {"df", "--block-size=1", "--output=used,avail,target", "--"};
-    names = names_of(pool, Usage::Kind::mount_point);
+  std::vector<std::string> words{"df", "--block-size=1", "--output=used,avail,target", "--"};
+  std::vector<std::string> names = names_of(pool, Usage::Kind::mount_point);
+  for (const StorageLayer* layer : storage_layers()) {
+    if (layer->space_command().empty() || names_of(pool, layer->traits.usage).empty()) continue;
+    words = layer->space_command();
+    names = names_of(pool, layer->traits.usage);
   }
   if (names.empty()) return state.space.reset();
   words.insert(words.end(), names.begin(), names.end());

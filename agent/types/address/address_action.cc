@@ -2,10 +2,12 @@
 
 #include <fcntl.h>
 #include <linux/if_addr.h>
+#include <net/if.h>
 #include <netlink/route/addr.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstdio>
 #include <cstdlib>
@@ -15,6 +17,7 @@
 #include <iterator>
 #include <memory>
 
+#include "agent/base/os/folders.h"
 #include "agent/base/os/named_network.h"
 #include "agent/types/address/announce.h"
 #include "agent/types/address/interface_poll.h"
@@ -224,6 +227,21 @@ std::expected<int, std::string> act_on_address(const AddressOrder& order) {
 }
 
 }  // namespace
+
+std::string placement_problem(const AddressOrder& order) {
+  const auto node = open_route_socket();
+  const auto place = node ? placement_of(node->get(), order) : std::unexpected(node.error());
+  if (!place) return place.error();
+  std::array<char, IF_NAMESIZE> buffer{};
+  if (::if_indextoname(static_cast<unsigned>(place->link.index), buffer.data()) == nullptr) return {};
+  const std::string name = buffer.data();
+  if (path_exists("/sys/class/net/" + name + "/brport") || path_exists("/sys/class/net/" + name + "/bonding_slave"))
+    return name + " is a port of a bridge or bond; move the node's address there, or set the parameter nic to that";
+  if (order.netns.empty() && order.ip.contains(':') &&
+      value_in("/proc/sys/net/ipv6/conf/" + name + "/disable_ipv6") != "0")
+    return "IPv6 is disabled on " + name + "; enable it";
+  return {};
+}
 
 int run_address_action(const AddressOrder& order) {
   const auto code = act_on_address(order);

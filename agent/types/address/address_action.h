@@ -18,5 +18,7 @@ struct AddressOrder {
 // Returns an OCF exit code, and prints the reason for a failure. A start reads the connections to tickle from the
 // standard input, and leaves a process behind that repeats the announcements for a few seconds.
 int run_address_action(const AddressOrder& order);
+// Why a start would find no usable interface; empty if it would. It changes nothing.
+std::string placement_problem(const AddressOrder& order);
 
 }  // namespace hapair::agent

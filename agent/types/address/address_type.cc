@@ -80,6 +80,10 @@ class Address final : public ResourceType {
                ? Usages{{Usage::Kind::name, "address " + resource.parameter("ip")}}
                : Usages();
   }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    if (resource.kind != ResourceKind::address || follows_unknown_work(rehearsal.pool, resource)) return;
+    if (const std::string problem = rehearsal.address_problem(resource); !problem.empty()) rehearsal.refuse(problem);
+  }
 };
 
 }  // namespace

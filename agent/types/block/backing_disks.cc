@@ -1,15 +1,14 @@
 #include "agent/types/block/backing_disks.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 #include <cerrno>
 #include <cstring>
 #include <set>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
+#include "agent/types/block/client_volumes.h"
 #include "ccm/base/direct_io.h"
 
 namespace hapair::block {
@@ -33,13 +32,14 @@ void name_zfs_volumes() {
   }
 }
 
-// After a boot, kpartx maps the partitions that a client has put on a multipath disk. The target cannot claim it then.
-Outcome remove_partition_maps(dev_t device) {
-  const std::string holders = fmt::format("/sys/dev/block/{}:{}/holders/", major(device), minor(device));
-  for (const std::string& holder : links_in(holders)) {
-    if (!value_in(holders + holder + "/dm/uuid").starts_with("part")) continue;
-    if (Outcome removed = run_tool({"dmsetup", "remove", "--retry", value_in(holders + holder + "/dm/name")}); !removed)
-      return removed;
+// If one is mounted, the disk may be the node's own, so all stay.
+Outcome deactivate_client_volumes(dev_t number) {
+  const auto disk = agent::BlockDevice::with_number(number);
+  const std::vector<agent::BlockDevice> volumes = disk ? volumes_on(*disk) : std::vector<agent::BlockDevice>();
+  if (const std::string mounted = mounted_among(volumes); !mounted.empty())
+    return std::unexpected(mounted + " is on an exported disk, and is mounted on this node");
+  for (const agent::BlockDevice& volume : volumes) {
+    if (Outcome removed = run_tool(deactivation_of(volume)); !removed) return removed;
   }
   return {};
 }
@@ -61,7 +61,7 @@ std::expected<std::vector<Fd>, std::string> open_disks(const std::vector<Disk>& 
     if (::fstat(file.get(), &info) != 0 || !S_ISBLK(info.st_mode))
       return std::unexpected(disk.device + " is not a block device");
     if (!devices.insert(info.st_rdev).second) return std::unexpected(disk.device + " is listed under two names");
-    if (const Outcome freed = remove_partition_maps(info.st_rdev); !freed) return std::unexpected(freed.error());
+    if (const Outcome freed = deactivate_client_volumes(info.st_rdev); !freed) return std::unexpected(freed.error());
   }
   return opened;
 }

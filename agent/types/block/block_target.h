@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fmt/core.h>
+#include "agent/types/block/block_rehearsal.h"
 #include "agent/types/block/target_settings.h"
 #include "agent/types/resource_type.h"
 
@@ -70,6 +71,10 @@ class BlockTarget final : public ResourceType {
     for (const block::Disk& disk : target_of(resource).disks)
       lines.push_back(fmt::format("{} {} ({})", disk.number, disk.device, disk.identity));
     return lines;
+  }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    rehearse_configfs(rehearsal);
+    for (const block::Disk& disk : target_of(resource).disks) rehearse_exported_disk(disk.device, rehearsal);
   }
 
  private:

@@ -99,6 +99,7 @@ class Drbd final : public ResourceType {
       names.push_back({Usage::Kind::name, name});
     return names;
   }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override { rehearsal.run_agent(resource); }
 };
 
 }  // namespace

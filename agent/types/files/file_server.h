@@ -16,6 +16,7 @@ class FileServer : public ResourceType {
   Usages exclusive_names(const ResourceConfig& resource) const override {
     return {{Usage::Kind::name, "network namespace " + resource.parameter("netns")}};
   }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override { rehearsal.run_agent(resource); }
 
  protected:
   ~FileServer() = default;

@@ -1,5 +1,6 @@
 #include "agent/types/files/server_agent.h"
 
+#include <sched.h>
 #include <sys/stat.h>
 #include <filesystem>
 #include <functional>
@@ -49,6 +50,16 @@ class ServerAgent {
     Changes changes;
     context_.namespaces.create(context_.resource, changes);
     return changes.ok() ? inside([this] { return server_.start(); }) : result_of(changes.problem());
+  }
+
+  // The namespaces end with this process.
+  [[nodiscard]] OcfResult rehearse() const {
+    if (context_.namespaces.exist()) return {};
+    if (const std::string step = server_.installation_problem(); !step.empty())
+      return result_of("the server is not fully installed; " + step);
+    if (OcfResult ready = result_of(server_.start_problem()); !ready.ok()) return ready;
+    if (::unshare(CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWUTS) == 0) return {};
+    return result_of(errno_text("cannot create the server's namespaces") + "; raise the limits in /proc/sys/user");
   }
 
   OcfResult stop() {
@@ -124,13 +135,14 @@ ServerContext::ServerContext(Settings parameters, std::string instance, ServerPl
 
 OcfResult run_server_action(const std::string& action, const ServerContext& context, PoolServer& server) {
   const bool starts = action == "start" || action == "reload-agent";
-  if (!starts && action != "stop" && action != "monitor" && action != "validate-all")
+  if (!starts && action != "stop" && action != "monitor" && action != "validate-all" && action != "rehearse")
     return {OcfCode::unimplemented, "the action must be start, stop, monitor, reload-agent or validate-all"};
   ServerAgent agent(context, server);
   std::string problem = agent.place_problem();
   if (problem.empty() && action != "stop") problem = server.parameter_problem();
   if (!problem.empty()) return {OcfCode::misconfigured, problem};
   ::umask(022);
+  if (action == "rehearse") return agent.rehearse();
   if (starts) return agent.start();
   if (action == "validate-all") return result_of(server.installation_problem(), OcfCode::not_installed);
   return action == "stop" ? agent.stop() : agent.monitor();

@@ -28,6 +28,8 @@ class PoolServer {
   // These run on the node.
   [[nodiscard]] virtual std::string parameter_problem() const = 0;
   [[nodiscard]] virtual std::string installation_problem() const = 0;
+  // Tries the steps of a start that do not need the pool.
+  [[nodiscard]] virtual std::string start_problem() const = 0;
   virtual void after_monitor() const {}
 
   // These run in the namespaces. update() gives a running server new parameters, or returns not_running.

@@ -117,6 +117,21 @@ class Filesystem final : public ResourceType {
       corrections.emplace_back("options", "bind");
     return corrections;
   }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    if (follows_unknown_work(rehearsal.pool, resource)) return;
+    const std::string directory = resource.parameter("directory");
+    const bool nested = std::ranges::any_of(usages_in({rehearsal.pool}), [&directory](const Usage& usage) {
+      return usage.kind == Usage::Kind::mount_point && usage.name != directory &&
+             contains_location(usage.name, directory);
+    });
+    const std::string uuid =
+        rehearsal.run_agent(resource, {{"CRM_meta_has_disk", starts_from_disks(rehearsal.pool, resource) ? "yes" : ""},
+                                       {"CRM_meta_nested", nested ? "yes" : ""}});
+    const std::string device = resource.parameter("device");
+    if (rehearsal.differs("UUID of " + device, uuid))
+      rehearsal.add({true, device + " has another file system than the one that the partner serves",
+                     "use a disk that both nodes share, under a name from /dev/disk/by-id"});
+  }
 };
 
 }  // namespace

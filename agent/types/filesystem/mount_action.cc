@@ -9,10 +9,13 @@
 #include <unistd.h>
 #include <algorithm>
 #include <array>
+#include <cstdio>
 #include <memory>
 #include <tuple>
 #include "agent/base/os/text.h"
+#include "agent/storage/disk_layers.h"
 #include "agent/types/files/changes.h"
+#include "agent/types/filesystem/mount_checks.h"
 #include "agent/types/filesystem/mount_copies.h"
 #include "agent/types/filesystem/mount_point.h"
 #include "ccm/base/time.h"
@@ -31,6 +34,13 @@ void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
       if (mount.peer_group == other.peer_group) ::mount(nullptr, mount.point.c_str(), nullptr, MS_PRIVATE, nullptr);
     }
   }
+}
+
+// Something outside the pool keeps starting processes in it. Without a path, no more can enter. The last one to leave
+// ends the mount, so the flush comes first.
+void detach(const agent::MountEntry& mount) {
+  if (mount.device()) ::syncfs(Fd(::open(mount.point.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get());
+  ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW | MNT_DETACH);
 }
 
 // The fields s_magic and s_state of the superblock of ext2, ext3 and ext4. They are in memory while it is mounted.
@@ -64,7 +74,7 @@ class PoolMount {
 
   OcfResult start() {
     if (!own_mounts().empty()) return {};
-    if (is_mount_point(directory_)) return result_of("another file system is mounted on " + directory_);
+    if (OcfResult free = result_of(point_problem()); !free.ok()) return free;
     struct stat info{};
     while (::stat(device_.c_str(), &info) != 0) {
       if (!pause()) return result_of(errno_text("cannot use " + device_));
@@ -75,7 +85,22 @@ class PoolMount {
     check_without_journal(changes);
     if (changes.ok()) repair_marked_errors();
     changes.make_folder(real_mount_point(directory_));
-    return changes.ok() ? mount() : result_of(changes.problem());
+    if (!changes.ok()) return result_of(changes.problem());
+    OcfResult mounted = mount();
+    if (mounted.ok() || !find_mounted_clone(device_).can_be_ignored) return mounted;
+    options_ += options_.empty() ? "nouuid" : ",nouuid";
+    return mount();
+  }
+
+  // Prints the file system's UUID. `nested`: an earlier resource mounts the folder above.
+  [[nodiscard]] OcfResult rehearse(bool has_disk, bool nested) const {
+    const Superblock found = has_disk ? read_superblock(device_) : Superblock();
+    std::puts(found.uuid.c_str());
+    if (!own_mounts().empty()) return {};
+    std::string problem = nested ? "" : point_problem();
+    if (problem.empty()) problem = driver_problem(type_, options_);
+    if (problem.empty() && has_disk) problem = disk_problem(found);
+    return result_of(own_mounts().empty() ? problem : "");  // a start may have mounted it meanwhile
   }
 
   OcfResult monitor() const {
@@ -98,9 +123,28 @@ class PoolMount {
   }
 
  private:
+  [[nodiscard]] std::string point_problem() const {
+    if (is_mount_point(directory_)) return "another file system is mounted on " + directory_ + "; unmount it";
+    return folder_problem(real_mount_point(directory_));
+  }
+
+  // The ext4 driver also mounts ext2 and ext3. Other drivers may have another name than their format.
+  [[nodiscard]] std::string disk_problem(const Superblock& found) const {
+    const auto disk = agent::BlockDevice::at(device_);
+    if (!disk) return device_ + " is not a block device; remove it, and connect the disk";
+    if (std::string claimed = agent::claim_problem(*disk); !claimed.empty()) return claimed;
+    const std::string family = type_.starts_with("ext") ? "ext" : type_;
+    if ((family == "ext" || family == "xfs" || family == "btrfs") && !found.type.starts_with(family))
+      return device_ + " has no " + type_ + " file system; check that it is the right disk";
+    const MountedClone clone = options_.contains("nouuid") ? MountedClone() : find_mounted_clone(device_);
+    return clone.can_be_ignored ? "" : clone.problem;
+  }
+
   OcfResult unmount(const MountCopies& copies, Eviction& eviction) const {
+    constexpr int kMostWaves = 2;
     constexpr Duration kSearchInterval = milliseconds(250);
     Instant search_at = clock_.now();
+    int waves = 0;
     for (auto mounts = own_mounts(); !mounts.empty(); mounts = own_mounts()) {
       leave_outside_peers(mounts);
       const auto busy = std::ranges::find_if(
@@ -108,7 +152,7 @@ class PoolMount {
       if (busy == mounts.end()) continue;
       const std::string problem = errno_text("cannot unmount " + busy->point);
       if (clock_.now() >= search_at) {
-        eviction.signal(copies.users({busy, mounts.end()}));
+        if (eviction.signal(copies.users({busy, mounts.end()})) && ++waves > kMostWaves) detach(*busy);
         search_at = clock_.now() + kSearchInterval;
       }
       if (!pause()) return result_of(problem);
@@ -174,9 +218,12 @@ class PoolMount {
     if (!options_.empty()) ::mnt_context_set_options(context.get(), options_.c_str());
     ::mnt_context_disable_mtab(context.get(), 1);
     ::mnt_context_enable_rwonly_mount(context.get(), 1);  // a disk that refuses writes must not be served read-only
+    const KernelLog log;
     std::array<char, kMessageBytes> message{};
     ::mnt_context_get_excode(context.get(), ::mnt_context_mount(context.get()), message.data(), message.size());
-    return result_of(own_mounts().empty() ? "cannot mount " + device_ + ": " + message.data() : "");
+    if (!own_mounts().empty()) return {};
+    const std::string reason = log.about(device_);
+    return result_of("cannot mount " + device_ + ": " + (reason.empty() ? message.data() : reason));
   }
 
   std::string device_;
@@ -196,6 +243,8 @@ OcfResult run_mount_action(const std::string& action, const Settings& settings) 
   if (action == "start") return mount.start();
   if (action == "stop") return mount.stop();
   if (action == "monitor") return mount.monitor();
+  if (action == "rehearse")
+    return mount.rehearse(!settings("CRM_meta_has_disk").empty(), !settings("CRM_meta_nested").empty());
   if (action == "validate-all") return {};
   return {OcfCode::unimplemented, "the action must be start, stop, monitor or validate-all"};
 }

@@ -23,6 +23,7 @@ MountCopies::MountCopies(std::string device, const std::string& point, const std
   for (const agent::MountEntry& mount : own) {
     if (mount.number == number_) old_points_.insert(mount.point);
   }
+  old_points_.erase("");
 }
 
 bool MountCopies::is_on_disk(const agent::MountEntry& mount) const {
@@ -32,7 +33,7 @@ bool MountCopies::is_on_disk(const agent::MountEntry& mount) const {
 // An overlay has a hidden copy for each of its layers. Their paths may mean something else in another namespace, so
 // they count only after the other steps have failed.
 bool MountCopies::is_copy(const agent::MountEntry& mount) const {
-  if (mount.type != "overlay" || !old_points_.empty()) return is_on_disk(mount);
+  if (mount.type != "overlay" || point_.empty() || !old_points_.empty()) return is_on_disk(mount);
   return std::ranges::any_of(split_trimmed(mount.super_options, ",=:"),
                              [this](const std::string& layer) { return lies_in(layer, point_); });
 }

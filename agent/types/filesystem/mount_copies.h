@@ -13,7 +13,7 @@ namespace hapair::files {
 class MountCopies {
  public:
   // `own` are the node's mounts, with that of `device` on `point` last. There are none if an earlier stop was
-  // interrupted.
+  // interrupted. `device` is empty for a dataset, and `point` if it is unknown.
   MountCopies(std::string device, const std::string& point, const std::vector<agent::MountEntry>& own);
 
   // The processes that use the node's mounts `own`, or a copy.

@@ -107,12 +107,14 @@ bool runs_as_root(pid_t pid) {
          link_text(process + "/ns/user") == link_text("/proc/self/ns/user");
 }
 
-void Eviction::signal(const std::set<pid_t>& processes) {
+bool Eviction::signal(const std::set<pid_t>& processes) {
   constexpr Duration kGrace = std::chrono::seconds(3);
   if (asked_.empty()) kill_at_ = clock_.now() + kGrace;
+  const std::size_t known = asked_.size();
   for (const pid_t pid : processes) {
     if (asked_.insert(pid).second || grace_is_over()) ::kill(pid, grace_is_over() ? SIGKILL : SIGTERM);
   }
+  return asked_.size() > known;
 }
 
 }  // namespace hapair::files

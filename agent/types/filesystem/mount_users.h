@@ -19,7 +19,8 @@ bool runs_as_root(pid_t pid);
 // Sends each process SIGTERM once, so that it can save its work. After a grace period, it sends SIGKILL.
 class Eviction {
  public:
-  void signal(const std::set<pid_t>& processes);
+  // Returns whether any of them is new.
+  bool signal(const std::set<pid_t>& processes);
   [[nodiscard]] bool grace_is_over() const { return !asked_.empty() && clock_.now() >= kill_at_; }
 
  private:

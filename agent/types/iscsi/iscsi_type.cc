@@ -59,6 +59,8 @@ class DebianIscsi final : public ResourceType {
     if (implementation == "lio-t") needs.insert({Need::Kind::program, "targetcli", "targetcli-fb"});
     if (implementation == "tgt") needs.insert({Need::Kind::program, "tgtadm", "tgt"});
   }
+  // Its first step changes the target.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 
  private:
   [[nodiscard]] bool is_lun() const { return traits.name == "iSCSILogicalUnit"; }

@@ -7,6 +7,7 @@
 #include <utility>
 #include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
+#include "agent/types/block/port_eviction.h"
 
 namespace hapair::block {
 namespace {
@@ -164,7 +165,10 @@ Outcome LioTarget::apply() const {
   for (const std::string& portal : folders_in(group_ + "/np")) {
     if (std::ranges::count(target_.portals, portal) == 0) fs.remove(group_ + "/np/" + portal);
   }
-  for (const std::string& portal : target_.portals) fs.make(group_ + "/np/" + portal);
+  for (const std::string& portal : target_.portals) {
+    if (fs.ok() && !path_exists(group_ + "/np/" + portal)) free_port(portal);
+    fs.make(group_ + "/np/" + portal);
+  }
   enable(fs);
   return fs.outcome();
 }

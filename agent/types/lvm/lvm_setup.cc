@@ -9,14 +9,15 @@
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/files/settings.h"
 #include "agent/types/lvm/lvm_growth.h"
+#include "agent/types/lvm/lvm_settings.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
 namespace {
 
-constexpr const char* kLocalSettings = "/etc/lvm/lvmlocal.conf";
-constexpr std::string_view kFilterMark = " # Written by hapair prepare: the disks below DRBD.";
+using agent::kLvmFilterMark;
+using agent::kLvmLocalSettings;
 
 bool is_volume_group(const ResourceConfig& resource) { return resource.is("LVM-activate"); }
 
@@ -31,27 +32,29 @@ std::string filter_of(const agent::PoolList& pools) {
       literal += letter == '.' || letter == '+' ? fmt::format("[{}]", letter) : std::string(1, letter);
     append_item(patterns, "\"r|^" + literal + "$|\"");
   }
-  return patterns.empty() ? "" : fmt::format("devices {{ global_filter = [{}] }}{}\n", patterns, kFilterMark);
+  if (patterns.empty()) return {};
+  if (const std::string main = agent::main_filter(); !main.empty()) append_item(patterns, main);
+  return fmt::format("devices {{ global_filter = [{}] }}{}\n", patterns, kLvmFilterMark);
 }
 
-// A filter of the administrator's is never overridden. `hapair check` says what to add to it.
+// A filter that the administrator had first is left in force. `hapair check` says what to add to it.
 bool has_foreign_filter() {
-  return !settings_in(kLocalSettings).contains(kFilterMark) &&
+  return !settings_in(kLvmLocalSettings).contains(kLvmFilterMark) &&
          answer_of({"lvm", "lvmconfig", "devices/global_filter"}).has_value();
 }
 
 // Returns the file's content after the steps have run.
 std::string plan_filter(const std::string& filter, Steps& steps) {
-  std::string content = settings_in(kLocalSettings);
-  if (filter.empty() ? !content.contains(kFilterMark) : content.contains(filter) || has_foreign_filter())
+  std::string content = settings_in(kLvmLocalSettings);
+  if (filter.empty() ? !content.contains(kLvmFilterMark) : content.contains(filter) || has_foreign_filter())
     return content;
   std::istringstream lines(std::exchange(content, {}));
   for (std::string line; std::getline(lines, line);) {
-    if (!line.ends_with(kFilterMark)) content += line + "\n";
+    if (!line.ends_with(kLvmFilterMark)) content += line + "\n";
   }
   content += filter;
-  steps.push_back({.what = fmt::format("update the disks below DRBD that LVM ignores ({})", kLocalSettings),
-                   .file = kLocalSettings,
+  steps.push_back({.what = fmt::format("update the disks below DRBD that LVM ignores ({})", kLvmLocalSettings),
+                   .file = kLvmLocalSettings,
                    .content = content,
                    .urgent = true});
   return content;
@@ -64,7 +67,7 @@ std::string plan_system_id(const std::string& settings, Steps& steps) {
     const std::string shown = answer_of({"lvm", "systemid"}).value_or("");
     return shown.substr(shown.find(':') + 1);
   }
-  const std::string file = kLocalSettings;
+  const std::string file = kLvmLocalSettings;
   steps.push_back(
       {.what = "make the host name this node's LVM system ID (" + file + ")",
        .file = file,
@@ -105,7 +108,9 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
 // LVM itself says whether the administrator's filter hides the disk.
 void check_filter(Review& review) {
   const auto drbd = agent::drbd_of(*review.pool);
-  if (!drbd || drbd->disk.empty() || !has_foreign_filter() || ::access(drbd->disk.c_str(), F_OK) != 0) return;
+  if (!drbd || drbd->disk.empty() || ::access(drbd->disk.c_str(), F_OK) != 0) return;
+  const bool merged = settings_in(kLvmLocalSettings).contains(drbd->disk + "$|") && !agent::main_filter().empty();
+  if (!merged && !has_foreign_filter()) return;
   const std::string said =
       agent::run_tool({"lvm", "pvs", "--readonly", "--", drbd->disk}, std::chrono::seconds(30)).err;
   if (said.contains("filter")) return;
@@ -149,7 +154,7 @@ class LvmSetup final : public TypeSetup {
     if (groups.empty() || agent::program_named("lvm").empty()) return;
     const std::string filter = filter_of(pools);
     const std::string own_id =
-        plan_system_id(filter.empty() ? settings_in(kLocalSettings) : plan_filter(filter, steps), steps);
+        plan_system_id(filter.empty() ? settings_in(kLvmLocalSettings) : plan_filter(filter, steps), steps);
     for (const std::string& group : groups) plan_volume_group(group, own_id, steps);
   }
 

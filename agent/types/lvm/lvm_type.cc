@@ -1,4 +1,5 @@
 // The agents for LVM volume groups.
+#include "agent/types/lvm/lvm_rehearsal.h"
 #include "agent/types/resource_type.h"
 
 namespace hapair::agent {
@@ -28,6 +29,9 @@ class LvmActivate final : public ResourceType {
     const bool whole = partial.empty() || partial == "false" || partial == "no" || partial == "0";
     const char* usual = resource.provider == "hapair" ? "degraded" : "";
     needs.insert({Need::Kind::volume_group, resource.parameter("vgname"), whole ? usual : "partial"});
+  }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    rehearse_activation(resource.parameter("vgname"), rehearsal);
   }
 };
 

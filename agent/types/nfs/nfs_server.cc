@@ -23,6 +23,7 @@ namespace {
 
 constexpr const char* kPipes = "/run/rpc_pipefs";
 constexpr const char* kClientRecordPipe = "/run/rpc_pipefs/nfsd/cld";  // exists only while nfsd runs
+constexpr const char* kNoStatdUser = "this node has no user statd; reinstall the package nfs-common";
 constexpr const char* kNfsdThreads = "/proc/fs/nfsd/threads";
 
 // A call without credentials, with its record mark (RFC 5531). `words` are the program, its version, the procedure,
@@ -60,7 +61,7 @@ bool nfsdcld_listens() {
 // The nodes may number this user differently.
 void give_to_statd(const std::string& folder, Changes& changes) {
   const passwd* user = ::getpwnam("statd");
-  if (user == nullptr) return changes.fail("this node has no user statd; reinstall the package nfs-common");
+  if (user == nullptr) return changes.fail(kNoStatdUser);
   std::vector<std::string> paths = paths_matching(folder + "/*");
   std::ranges::move(paths_matching(folder + "/*/*"), std::back_inserter(paths));
   paths.push_back(folder);
@@ -83,10 +84,21 @@ class NfsServer final : public PoolServer {
     return installed ? "" : "install the package nfs-kernel-server";
   }
 
+  std::string start_problem() const override {
+    for (const std::string program : {"rpc.statd", "rpc.mountd", "sm-notify"}) {
+      if (!is_installed(program))
+        return program + " is missing; reinstall the packages nfs-common and nfs-kernel-server";
+    }
+    if (::getpwnam("statd") == nullptr) return kNoStatdUser;
+    if (!path_exists("/sys/module/nfsd")) std::ignore = Child({"modprobe", "nfsd"}).wait();
+    return path_exists("/sys/module/nfsd")
+               ? ""
+               : "this kernel has no NFS server (module nfsd); use Debian's kernel, and let it load that module";
+  }
+
   // A folder or name that is missing now does not keep the other exports from starting. The monitor reports it.
   OcfResult start() override {
-    if (!path_exists("/sys/module/nfsd") && !Child({"modprobe", "nfsd"}).wait())
-      return {OcfCode::not_installed, "this kernel has no NFS server (module nfsd)"};
+    if (OcfResult ready = result_of(start_problem(), OcfCode::not_installed); !ready.ok()) return ready;
     Changes changes;
     prepare_namespace(changes);
     if (!changes.ok()) return result_of(changes.problem());

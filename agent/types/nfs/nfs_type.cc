@@ -65,6 +65,8 @@ class ExportFs final : public ResourceType {
     if (("," + resource.parameter("options") + ",").contains(",async,")) return CacheFinding{kAsyncExport};
     return search.of_datasets(resource.parameter("directory"));
   }
+  // Its first step needs the mounted pool.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 };
 
 }  // namespace

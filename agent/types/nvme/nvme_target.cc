@@ -6,6 +6,7 @@
 #include <cerrno>
 #include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
+#include "agent/types/block/port_eviction.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::block {
@@ -148,6 +149,7 @@ Outcome NvmeListener::apply() const {
     linking = Configfs();
     linking.link(kNvmet + "/subsystems/" + port_.nqn, folder + "/subsystems/" + port_.nqn);
     if (linking.ok()) return {};
+    if (tries == 0 && port_.transport == "tcp") free_port(port_.ip + ":" + port_.port);
   }
   return std::unexpected("nvmet cannot listen on " + port_.ip + " over " + port_.transport + ": " +
                          linking.outcome().error());

@@ -19,6 +19,8 @@ class NvmetNamespace final : public ResourceType {
     return CacheFinding{"nvmet does not flush the blocks that it allocates in a file; export a block device"};
   }
   KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
+  // Its first step changes the target.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 };
 
 class NvmePort final : public ResourceType {
@@ -36,6 +38,11 @@ class NvmePort final : public ResourceType {
   KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
   bool hides_clients(const ResourceConfig& resource) const override {
     return resource.parameter("transport") == "rdma";
+  }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    const block::NvmePort port = block::parse_nvme_port(resource.settings());
+    if (resource.agent == "nvme-port" && port.transport == "tcp")
+      rehearse_port(port.port, port.ip.contains(':'), rehearsal);
   }
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include "agent/types/block/export_preparation.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -16,7 +17,13 @@ constexpr std::array<Remedy, 5> kPacemakerAgents{{
     {"ocf:heartbeat:sg_persist", "use a resource of type scsi:reservation"},
 }};
 
-class OtherSetup final : public TypeSetup {};
+class OtherSetup final : public TypeSetup {
+ public:
+  // One file covers the targets of all types.
+  void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
+    plan_exported_disks(pools, steps);
+  }
+};
 
 }  // namespace
 

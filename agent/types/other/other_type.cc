@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <array>
 #include <sstream>
+#include "agent/base/os/folders.h"
+#include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
 #include "agent/types/resource_type.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::agent {
 namespace {
@@ -41,6 +44,16 @@ class SystemdUnit final : public ResourceType {
   Usages exclusive_names(const ResourceConfig& resource) const override {
     return {{Usage::Kind::node_name, "systemd unit " + resource.unit}};
   }
+  // Its probe reports a unit that does not exist.
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    const ProcessResult shown = run_attached(
+        {"systemctl", "show", "--value", "--property=LoadState", "--", resource.unit}, std::chrono::seconds(20));
+    const std::string_view state = trimmed(shown.out);
+    if (state == "masked")
+      rehearsal.add({true, resource.unit + " is masked", "", "systemctl unmask " + shell_quoted(resource.unit)});
+    if (state == "bad-setting" || state == "error")
+      rehearsal.add({true, "systemd cannot load " + resource.unit, "correct the unit's file"});
+  }
 };
 
 class MdArray final : public ResourceType {
@@ -62,6 +75,8 @@ class MdArray final : public ResourceType {
     if (resource.agent == "mdraid" && !resource.parameter("mdadm_conf").contains(':'))
       needs.insert({Need::Kind::md_array, resource.parameter("md_dev"), resource.parameter("mdadm_conf")});
   }
+  // The check of its needs examines the members.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 };
 
 class EncryptedDevice final : public ResourceType {
@@ -76,6 +91,13 @@ class EncryptedDevice final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    const std::string key = resource.parameter("key_file");
+    if (program_named("cryptsetup").empty())
+      rehearsal.add({true, "cryptsetup is not installed", "", "apt install cryptsetup-bin"});
+    if (key.starts_with("/etc/") && !follows_unknown_work(rehearsal.pool, resource) && !path_exists(key))
+      rehearsal.add({true, key + " does not exist", "copy it from the other node"});
+  }
 };
 
 class BlockDeviceCheck final : public ResourceType {
@@ -90,6 +112,8 @@ class BlockDeviceCheck final : public ResourceType {
     const std::string device = resource.parameter("device");
     return device.starts_with("/dev/") ? Usages{{Usage::Kind::name, "disk " + device}} : Usages();
   }
+  // Its start only reads the device, as the check of its needs does.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 };
 
 }  // namespace

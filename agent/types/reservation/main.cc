@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/types/reservation/new_disk_watch.h"
 #include "agent/types/reservation/new_path.h"
 #include "agent/types/reservation/pool_reservations.h"
 #include "agent/types/reservation/scsi_disk.h"
@@ -121,7 +122,8 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
            },
        .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); },
        .pause = [until = SystemClock().now() +
-                         kDiskWait] { return SystemClock().now() < until && ::sleep(kSearchAgainS) == 0; }},
+                         kDiskWait] { return SystemClock().now() < until && ::sleep(kSearchAgainS) == 0; },
+       .since_new_disk = NewDiskWatch::since_last_change()},
       subject_of(given), given.run_dir, *keys,
       {static_cast<std::size_t>(given.max_missing), !given.no_preempt, given.register_paths, given.keep});
   // Arrays pause for a failover of their controllers. hapaird's timeouts decide when silence becomes a failure.

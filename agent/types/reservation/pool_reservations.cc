@@ -11,7 +11,7 @@
 namespace hapair::agent {
 namespace {
 
-// Monitors search for new disks at most this often, because a search reads every disk of the node.
+// Unless a disk has arrived, monitors search at most this often, because a search reads every disk of the node.
 constexpr Duration kSearchInterval = std::chrono::seconds(25);
 // A status query this soon after a fence reuses the fence's list of disks.
 constexpr Duration kStatusAfterFence = std::chrono::seconds(5);
@@ -112,7 +112,8 @@ ReserveAnswer PoolReservations::monitor(const std::string& title) {
   };
   ReserveAnswer answer = inspect_disk();
   const bool holds = answer.code == kReserveDone || answer.code == kReserveDegraded;
-  if (!holds || subject_.followed.empty() || !rules_.register_paths || held_.age_of(title) < kSearchInterval)
+  if (!holds || subject_.followed.empty() || !rules_.register_paths ||
+      held_.age_of(title) < std::min(kSearchInterval, hardware_.since_new_disk))
     return answer;
   const std::string trouble = follow_changes(title, own_disks(title));
   answer = inspect_disk();

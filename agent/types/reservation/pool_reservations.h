@@ -21,6 +21,7 @@ class PoolReservations {
     std::function<std::unique_ptr<ReservableDisk>(const std::string& name)> open;
     std::function<PoolDisks(const Names& storage)> find;
     std::function<bool()> pause;  // between two searches of a start; false once it has waited long enough
+    Duration since_new_disk = Duration::max();
   };
   // An action on one resource has either `listed` or one entry in `followed`.
   struct Subject {

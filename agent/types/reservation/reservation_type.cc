@@ -25,6 +25,8 @@ class Reservation final : public ResourceType {
       needs.insert(missing == 0 ? Need{Need::Kind::disk, device}
                                 : Need{Need::Kind::redundant_disk, device, std::to_string(missing)});
   }
+  // The fence device's monitor reads the keys of these disks.
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 };
 
 }  // namespace

@@ -51,6 +51,18 @@ void start_winbind(Changes& changes) {
   }
 }
 
+// A partial upgrade leaves smbd with libraries that do not fit. Loading them is slow, so the pools share a success.
+std::string smbd_problem() {
+  constexpr const char* kMark = "/run/hapair-smb.rehearsed";
+  std::error_code missing;
+  const auto tried = std::filesystem::last_write_time(kMark, missing);
+  if (!missing && std::chrono::abs(std::chrono::file_clock::now() - tried) < std::chrono::seconds(8)) return {};
+  if (const auto ran = Child({"smbd", "--version"}).wait(); !ran)
+    return ran.error() + "; reinstall the packages samba and samba-libs";
+  Changes().write(kMark, "\n");
+  return {};
+}
+
 class SambaServer final : public PoolServer {
  public:
   explicit SambaServer(const ServerContext& context)
@@ -68,6 +80,15 @@ class SambaServer final : public PoolServer {
       return line.starts_with("passwd:") && line.contains("winbind");
     });
     return known ? "" : "install libnss-winbind, and add winbind to passwd and group in /etc/nsswitch.conf";
+  }
+
+  std::string start_problem() const override {
+    if (std::string problem = smbd_problem(); !problem.empty()) return problem;
+    const std::string include = context_.settings("include");
+    if (include.empty()) return {};
+    Child parser({"testparm", "--suppress-prompt", "--skip-logic-checks", include});
+    const bool refused = !parser.wait() && parser.output().contains("Error loading services");
+    return refused ? "Samba cannot read " + include + "; correct what testparm reports about it" : "";
   }
 
   void after_monitor() const override {

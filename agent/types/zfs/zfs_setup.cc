@@ -7,6 +7,7 @@
 #include "agent/base/os/text.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
+#include "agent/types/zfs/zfs_members.h"
 
 namespace hapair::cli {
 namespace {
@@ -132,9 +133,7 @@ class ZfsSetup final : public TypeSetup {
     const std::string pool = resource.parameter("pool");
     if (!resource.is("ZFS")) return {};
     const agent::ProcessResult listed = agent::is_zfs_pool_imported(pool)
-                                            ? agent::run_tool({"zfs", "get", "-H", "-r", "-t", "filesystem,volume",
-                                                               "-o", "value", "keylocation", "--", pool},
-                                                              std::chrono::seconds(60))
+                                            ? agent::run_tool(agent::key_list_command(pool), std::chrono::seconds(60))
                                             : agent::ProcessResult();
     if (!listed.succeeded() || listed.out.empty())
       return std::unexpected("the keys of the ZFS pool " + pool + ", if it has any: it is not imported");

@@ -53,6 +53,7 @@ hapair_provider() {
 install() {
   inst_script "$early_boot" "$early_boot"
   inst_multiple mkdir modprobe nice
+  inst_multiple -o /etc/udev/rules.d/64-hapair-exports.rules
   # Also where there is nothing to start: it says so.
   if dracut_module_included systemd; then
     inst_simple /usr/lib/systemd/system/hapair-early.service "$systemdsystemunitdir/hapair-early.service"

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include "agent/core/model/transitions.h"
 #include "agent/rules/config_rules.h"
-#include "agent/storage/member_search.h"
+#include "agent/storage/layer.h"
 #include "agent/tools/cli/apply/node_files.h"
-#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/needs.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/reservation/disk_refresh.h"
@@ -24,18 +23,18 @@ agent::Members disk_at(const std::string& path) {
 std::vector<agent::Members> lowest_disks(const PoolConfig& pool) {
   using Kind = agent::Need::Kind;
   constexpr Duration kSearchLimit = std::chrono::seconds(60);
-  if (const auto drbd = agent::drbd_of(pool)) {
-    if (!drbd->disk.empty()) return {disk_at(drbd->disk)};
-    const auto disk = words_from({"drbdadm", "sh-ll-dev", drbd->resource});
-    return {disk ? disk_at(joined(*disk)) : agent::Members{{}, disk.error()}};
+  for (const agent::Usage& usage : agent::usages_in({pool})) {
+    if (usage.kind == agent::Usage::Kind::replica)
+      return {agent::layer_for(usage.kind)->members({.name = usage.name, .wait_limit = kSearchLimit})};
   }
   std::vector<agent::Members> disks;
   for (const agent::Need& need : agent::needs_of(pool)) {
     if (need.kind == Kind::disk || need.kind == Kind::redundant_disk) disks.push_back(disk_at(need.name));
-    if (need.kind == Kind::volume_group) disks.push_back(agent::members_of_volume_group(need.name, kSearchLimit));
-    if (need.kind == Kind::zfs_pool)
-      disks.push_back(agent::members_of_zfs_pool(need.name, kSearchLimit, agent::DiskScope::all));
-    if (need.kind == Kind::md_array) disks.push_back({{}, "grow the array " + need.name + " with mdadm instead"});
+    if (need.kind == Kind::md_array) {
+      disks.push_back({{}, "grow the array " + need.name + " with mdadm instead"});
+    } else if (const agent::StorageLayer* layer = agent::layer_named(need.text())) {
+      disks.push_back(layer->members({need.name, need.detail, kSearchLimit, agent::DiskScope::all}));
+    }
   }
   return disks;
 }

@@ -10,7 +10,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/health/file_watch.h"
 #include "agent/health/hold_list.h"
-#include "agent/health/readiness/need_check.h"
+#include "agent/health/readiness/readiness_call.h"
 #include "agent/rules/change_rules.h"
 #include "agent/rules/config_rules.h"
 #include "agent/rules/fence_option_rules.h"
@@ -262,7 +262,7 @@ std::vector<std::string> unready_changed_pools(const Common& common, const agent
     const bool unchanged = active && pool_document(*active, pool.name) == pool_document(next, pool.name);
     if (unchanged || needs.empty() || next.places.daemon_program.empty()) continue;
     for (const agent::ReadinessGap& gap :
-         agent::gaps_in(agent::run_to_end(agent::readiness_call(next.places.daemon_program, needs)))) {
+         agent::readiness_in(agent::run_to_end(agent::readiness_call(next.places.daemon_program, needs))).gaps) {
       if (gap.blocks && (prepared || gap.command != agent::kPrepareCommand))
         reasons.push_back(pool.name.text() + " could not start: " + gap.text);
     }

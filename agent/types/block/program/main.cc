@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/types/block/backing_disks.h"
+#include "agent/types/block/port_eviction.h"
 #include "agent/types/iscsi/lio_target.h"
 #include "agent/types/nvme/nvme_target.h"
 #include "ccm/base/escape.h"
@@ -60,6 +61,7 @@ int act(const std::string& action, const KernelTarget& target, const std::vector
 }
 
 int run(const std::string& agent, const std::string& action) {
+  if (agent == "free-port") return free_port(action) ? 0 : kFailed;  // for the DRBD agent
   if (agent == "iscsi-target") {
     const Target target = parse_iscsi_target(parameter);
     return act(action, LioTarget(target), target.disks, target.problems);

@@ -13,6 +13,7 @@
 #include "agent/types/nfs/nfs_server.h"
 #include "agent/types/smb/smb_server.h"
 #include "agent/types/smb/smb_users.h"
+#include "agent/types/zfs/dataset_copies.h"
 #include "ccm/base/escape.h"
 
 namespace hapair::files {
@@ -65,6 +66,10 @@ int add_user(const std::string& user, const std::vector<std::string>& groups) {
 
 int run(const std::vector<std::string>& words) {
   if (words.size() >= 2 && words[0] == "add-user") return add_user(words[1], {words.begin() + 2, words.end()});
+  if (!words.empty() && words[0] == "detach-datasets") {  // for the ZFS agent
+    detach_dataset_copies(std::cin, {words.begin() + 1, words.end()});
+    return 0;
+  }
   const OcfResult result = words.size() == 2 ? act(words[0], words[1]) : act("", "");
   if (!result.reason.empty()) std::fprintf(stderr, "ocf-exit-reason:%s\n", escaped(result.reason).c_str());
   return std::to_underlying(result.code);

@@ -3,14 +3,33 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/types/other/md_output.h"
+#include "agent/types/zfs/zfs_output.h"
+
 namespace hapair::agent {
 namespace {
 
 using testing::ElementsAre;
 
-TEST(ToolOutput, AVolumeGroupListsItsMissingDisksToo) {
-  EXPECT_THAT(physical_volumes_in("  files|/dev/sda\n  files2|/dev/sdb\n  |/dev/sdc\n  files|[unknown]\n", "files"),
-              ElementsAre("/dev/sda", "[unknown]"));
+TEST(ToolOutput, RowsKeepEmptyFields) {
+  EXPECT_THAT(rows_in("  |/dev/sdc\n  files|[unknown]|id\n", '|'),
+              ElementsAre(ElementsAre("", "/dev/sdc", ""), ElementsAre("files", "[unknown]", "id")));
+}
+
+TEST(ToolOutput, TopLevelVdevsIncludeLogsButNoCachesOrSpares) {
+  EXPECT_EQ(top_level_vdevs_in("config:\n\n\tNAME  STATE READ WRITE CKSUM\n\tcache  ONLINE 0 0 0\n"
+                               "\t  mirror-0  ONLINE\n\t    sda  ONLINE\n\t    sdb  ONLINE\n\t  sdc  ONLINE\n"
+                               "\tlogs\t\n\t  sdd  FAULTED\n\tcache\n\t  sde  ONLINE\n\tspares\n\t  sdf  AVAIL\n"),
+            3U);
+}
+
+TEST(ToolOutput, ARaidzNeedsAllItsDisksExceptTheParity) {
+  const std::string disk = "type: 'disk'\n";
+  const std::string raidz = "version: 5000\ntype: 'raidz'\nnparity: 1\n" + disk + disk + disk;
+  const auto needed = [](const std::string& text) { return zfs_label_in(text).value_or(ZfsLabel()).needed_leaves; };
+  EXPECT_EQ(needed(raidz), 2U);
+  EXPECT_EQ(needed(raidz + "type: 'replacing'\n" + disk + disk), 3U);
+  EXPECT_EQ(needed("version: 5000\ntype: 'mirror'\n" + disk + disk + disk), 1U);
 }
 
 TEST(ToolOutput, CacheDevicesAndSparesAreNotPartOfAZfsPool) {

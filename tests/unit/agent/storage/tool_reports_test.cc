@@ -13,7 +13,7 @@ TEST(ToolReports, AnAdoptedResourceConflictsWithTheGroupOfItsInactiveVolume) {
   answer.end = ProcessResult::End::exited;
   answer.out = "/dev/absent/data\n";
   ToolReports reports;
-  ToolQuery{ToolQuery::Kind::drbd_disk, "r0"}.take(answer, reports);
+  lasting_queries({{Usage::Kind::replica, "r0"}}).at(0).take(answer, reports);
   const std::vector<Conflict::User> users{{ResourceId{0, 0}, {Usage::Kind::replica, "r0"}, "a/drbd"},
                                           {ResourceId{1, 0}, {Usage::Kind::active_volumes, "absent"}, "b/lvm"}};
   EXPECT_TRUE(find_conflicts(users).empty());
@@ -21,7 +21,7 @@ TEST(ToolReports, AnAdoptedResourceConflictsWithTheGroupOfItsInactiveVolume) {
 }
 
 TEST(ToolReports, ALongAnswerIsKeptWhole) {
-  ProcessSpec call = ToolQuery().call();
+  ProcessSpec call = ToolQuery{{"head"}}.call();
   call.argv = {"/usr/bin/head", "--bytes=300000", "/dev/zero"};
   EXPECT_EQ(run_to_end(call).out.size(), 300000U);
 }

@@ -14,3 +14,7 @@ add_test(NAME NewType.DoesNotCompileWithoutItsUsages
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++2b -fsyntax-only -DWITHOUT_USAGES -I${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/example_type.cc)
 set_tests_properties(NewType.DoesNotCompileWithoutItsUsages PROPERTIES PASS_REGULAR_EXPRESSION
   "error: [^\n]*abstract.*usages;method 'usages'.*error: [^\n]*abstract")  # from gcc or clang
+add_test(NAME NewType.DoesNotCompileWithoutItsRehearsal
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++2b -fsyntax-only -DWITHOUT_REHEARSAL -I${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/example_type.cc)
+set_tests_properties(NewType.DoesNotCompileWithoutItsRehearsal PROPERTIES PASS_REGULAR_EXPRESSION
+  "error: [^\n]*abstract.*rehearse;method 'rehearse'.*error: [^\n]*abstract")  # from gcc or clang

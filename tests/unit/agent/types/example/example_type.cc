@@ -12,6 +12,9 @@ class Example final : public ResourceType {
     return {{Usage::Kind::device, resource.parameter("disk")}};
   }
 #endif
+#ifndef WITHOUT_REHEARSAL
+  void rehearse(const ResourceConfig&, Rehearsal&) const override {}
+#endif
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return CacheFinding{"it never flushes"}; }
 };

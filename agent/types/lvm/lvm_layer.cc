@@ -1,0 +1,93 @@
+// Volume groups as a storage layer.
+#include <algorithm>
+#include "agent/storage/layer.h"
+
+namespace hapair::agent {
+namespace {
+
+// It changes nothing and takes no lock.
+std::vector<std::string> lvm_report(const char* command, const char* fields) {
+  return {"lvm", command, "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", fields};
+}
+
+void take_physical_volumes(const std::string& output, ToolReports& reports) {
+  Resolver resolver;
+  std::erase_if(reports.members, [](const auto& entry) { return entry.first.starts_with("lvm/"); });
+  for (const auto& row : rows_in(output, '|')) {
+    if (!row[0].empty()) reports.add_member("lvm/" + row[0], row[1], resolver);
+  }
+}
+
+void take_thin_volumes(const std::string& output, ToolReports& reports) {
+  reports.forget_settings("lvm/");
+  for (const auto& row : rows_in(output, '|')) {
+    if (row[2] == "thin" || row[2] == "vdo") reports.cache_settings["lvm/" + row[0] + "/" + row[1]] = row[2];
+  }
+}
+
+// In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.
+bool lacks_plain_volume(const MemberSearch& search) {
+  return std::ranges::any_of(
+      rows_in(search.ask(lvm_report("lvs", "vg_name,lv_attr")).value_or(""), '|'), [&search](const auto& row) {
+        return row[0] == search.name && row[1].size() == 10 && row[1][8] == 'p' && row[1][0] == '-';
+      });
+}
+
+class LvmLayer final : public StorageLayer {
+ public:
+  using StorageLayer::StorageLayer;
+
+  // A missing physical volume is listed as "[unknown]".
+  Members members(const MemberSearch& search) const override {
+    const auto output = search.ask(lvm_report("pvs", "vg_name,pv_name,vg_uuid"));
+    if (!output) return {.gap = output.error()};
+    Members found;
+    std::size_t volumes = 0;
+    for (const auto& row : rows_in(*output, '|')) {
+      if (row[0] != search.name) continue;
+      if (++volumes > 1 && row[2] != found.identity) return {.gap = "several volume groups are called " + search.name};
+      found.identity = row[2];
+      found.add(row[1]);
+    }
+    if (found.devices.size() < volumes)
+      found.gap = "a disk of the volume group " + search.name + " is missing on this node";
+    found.needs_all =
+        search.detail.empty() || (search.detail == "degraded" && !found.gap.empty() && lacks_plain_volume(search));
+    return found;
+  }
+
+  std::optional<std::string> holder(const std::string& name, Resolver& resolver) const override {
+    for (const BlockDevice& device : resolver.devices()) {
+      if (contains_location(name, device.volume_name())) return "the volume " + device.volume_name() + " is active";
+    }
+    return std::nullopt;
+  }
+
+  std::string volume_at(const std::string& path) const override {
+    constexpr std::string_view kDevices = "/dev/";
+    constexpr std::string_view kMaps = "/dev/mapper/";
+    if (!path.starts_with(kDevices) || std::ranges::count(path, '/') != 3) return {};
+    return path.starts_with(kMaps) ? volume_of_map(path.substr(kMaps.size())) : path.substr(kDevices.size());
+  }
+
+  std::vector<ToolQuery> queries(const std::set<std::string>&) const override {
+    return {{lvm_report("pvs", "vg_name,pv_name"), take_physical_volumes},
+            {lvm_report("lvs", "vg_name,lv_name,segtype"), take_thin_volumes, "lvm/"}};
+  }
+
+  CacheRisk cache_risk(const std::string& name, CacheUse use, const ToolReports& reports) const override {
+    if (use != CacheUse::device) return {};
+    if (reports.cache_settings.contains("lvm/" + name))
+      return CacheFinding{name + " is a thin or VDO volume, which saves its block map late; use a plain volume"};
+    return reports.unanswered.contains("lvm/") ? unknown_cache(name, "lvm lvs") : CacheRisk();
+  }
+};
+
+}  // namespace
+
+const StorageLayer& lvm_layer() {
+  static const LvmLayer kLayer({.prefix = "lvm", .title = "the volume group", .usage = Usage::Kind::active_volumes});
+  return kLayer;
+}
+
+}  // namespace hapair::agent

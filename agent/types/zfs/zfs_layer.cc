@@ -1,0 +1,86 @@
+// ZFS pools as a storage layer.
+#include <fmt/core.h>
+#include "agent/storage/layer.h"
+#include "agent/types/zfs/zfs_members.h"
+#include "agent/types/zfs/zfs_output.h"
+
+namespace hapair::agent {
+namespace {
+
+void take_vdevs(const std::string& pool, const std::string& output, ToolReports& reports) {
+  Resolver resolver;
+  reports.members.erase("zfs/" + pool);
+  for (const std::string& path : vdev_paths_in(output, true)) reports.add_member("zfs/" + pool, path, resolver);
+}
+
+void take_sync_settings(const std::string& output, ToolReports& reports) {
+  for (const auto& row : rows_in(output, '\t')) reports.cache_settings["zfs/" + row[0]] = row[1];
+}
+
+CacheRisk set_sync(const std::string& dataset, const char* value, const char* cause) {
+  return CacheFinding{
+      fmt::format("{} {}; run on the node that has it: zfs set sync={} {}", dataset, cause, value, dataset),
+      {"zfs", "set", fmt::format("sync={}", value), dataset}};
+}
+
+class ZfsLayer final : public StorageLayer {
+ public:
+  using StorageLayer::StorageLayer;
+
+  Members members(const MemberSearch& search) const override { return zfs_members(search); }
+
+  std::optional<std::string> holder(const std::string& name, Resolver&) const override {
+    if (is_zfs_pool_imported(name)) return "the ZFS pool " + name + " is imported";
+    return std::nullopt;
+  }
+
+  std::vector<std::string> space_command() const override {
+    return {"zfs", "list", "-Hp", "-o", "used,available,name", "--"};
+  }
+
+  std::string volume_at(const std::string& path) const override {
+    constexpr std::string_view kVolumes = "/dev/zvol/";
+    return path.starts_with(kVolumes) ? path.substr(kVolumes.size()) : "";
+  }
+
+  std::vector<ToolQuery> queries(const std::set<std::string>& names) const override {
+    std::vector<ToolQuery> queries;
+    for (const std::string& pool : names) {
+      if (!is_zfs_pool_imported(pool)) continue;
+      queries.push_back({vdev_list_command(pool), std::bind_front(take_vdevs, pool)});
+      queries.push_back({{"zfs", "get", "-H", "-r", "-t", "filesystem,volume", "-o", "name,value", "sync", pool},
+                         take_sync_settings,
+                         "zfs/" + pool});
+    }
+    return queries;
+  }
+
+  CacheRisk cache_risk(const std::string& name, CacheUse use, const ToolReports& reports) const override {
+    if (reports.unanswered.contains("zfs/" + name.substr(0, name.find('/'))))
+      return unknown_cache(name, "zfs get sync");
+    const bool with_children = use == CacheUse::flushed_tree || use == CacheUse::unflushed_tree;
+    const bool flushes = use == CacheUse::flushed || use == CacheUse::flushed_tree;
+    const std::string own = "zfs/" + name;
+    for (const auto& [location, sync] : reports.cache_settings) {
+      if (with_children ? !contains_location(own, location) : own != location) continue;
+      const std::string dataset = location.substr(location.find('/') + 1);
+      if (flushes && sync == "disabled") return set_sync(dataset, "standard", "ignores flushes");
+      if (!flushes && sync != "always")
+        return set_sync(dataset, "always", with_children ? "keeps changes in memory" : "keeps writes in memory");
+    }
+    return {};
+  }
+};
+
+}  // namespace
+
+const StorageLayer& zfs_layer() {
+  static const ZfsLayer kLayer({.prefix = "zfs",
+                                .title = "the ZFS pool",
+                                .usage = Usage::Kind::zfs_pool,
+                                .volume_name = "zd",
+                                .asked_while_active = true});
+  return kLayer;
+}
+
+}  // namespace hapair::agent
