@@ -2,10 +2,8 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <linux/magic.h>
 #include <netdb.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -33,7 +31,7 @@ printcap name = /dev/null
 disable spoolss = yes
 usershare max shares = 0
 vfs objects = acl_xattr syncops
-syncops:onmeta = {3}
+syncops:onmeta = no
 syncops:onclose = {2}
 map acl inherit = yes
 logging = syslog@1
@@ -48,12 +46,6 @@ idmap config * : range = 3000-7999
 idmap config {1} : backend = {2}
 idmap config {1} : range = {3}
 )";
-
-// Btrfs does not apply the mount option sync to changes of folders.
-bool defers_names(const std::string& directory) {
-  struct statfs info{};
-  return ::statfs(directory.c_str(), &info) == 0 && info.f_type == BTRFS_SUPER_MAGIC;
-}
 
 // 127.0.0.1 keeps the list from being empty, which would admit anyone.
 std::string hosts_setting(const SmbServer& server, std::string& remarks) {
@@ -131,8 +123,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
     if (problem.parameter != "shares" && !problem.tolerated) return std::unexpected(text);
     remarks += "# refused: " + text + "\n";
   }
-  std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, server.durable ? "yes" : "no",
-                                 server.durable && defers_names(settings("directory")) ? "yes" : "no");
+  std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, server.durable ? "yes" : "no");
   text += server.realm.empty()
               ? "security = user\n"
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
