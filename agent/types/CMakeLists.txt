@@ -31,7 +31,7 @@ hapair_library(hapair_agent_file_actions UNITY
   SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
-          filesystem/mount_checks.cc filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
+          filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc zfs/dataset_copies.cc
   LINKS PkgConfig::MOUNT fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)

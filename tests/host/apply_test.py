@@ -42,7 +42,9 @@ class Servers(unittest.TestCase):
         return done
 
     def pool(self, name, home, number):
-        storage = f"device={self.pair.disk(name)},directory=/var/lib/{name},fstype=ext4"
+        if not (self.pair.folder / f"{name}.img").exists():  # otherwise it may be in service
+            self.pair.disk(name)
+        storage = f"device=/run/disks/{name},directory=/var/lib/{name},fstype=ext4"
         return f"name={name},home={home},{storage},ip=10.88.1.{number}/24"
 
     def init_words(self, node, home=None):

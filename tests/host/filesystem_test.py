@@ -215,6 +215,18 @@ class OtherNamespaces(WithDisk):
         for process in sandboxes:
             self.assertIn("unrelated", Path(f"/proc/{process.pid}/mounts").read_text())
 
+    def test_a_stop_thaws_a_frozen_file_system(self):
+        self.must("start")
+        run("fsfreeze", "--freeze", self.point)
+        self.expect_free_after_stop()
+
+    def test_a_stop_releases_an_image_that_is_mounted_elsewhere(self):
+        self.must("start")
+        run("mkfs.ext4", "-q", self.point / "image", "4M")
+        run("mount", self.point / "image", self.folder / "other")
+        self.expect_free_after_stop(spared=[self.sandbox("unshare --mount")],
+                                    ended=[self.start_user(f"os.chdir('{self.folder}/other')")])
+
     def test_a_stop_outruns_a_process_that_keeps_starting_users(self):
         self.must("start")
         spawner = self.sandbox("env", 'echo; while :; do (trap "" TERM; cd "$0"; sleep 5) >&- & sleep 0.01; done')
@@ -324,6 +336,7 @@ class Rehearsals(WithDisk):
         run("losetup", "--detach", second)
         self.expect_refusal(f"the UUID of {device} is mounted on {backup}")
         self.assertIn("duplicate UUID", self.said)
+        self.must("rehearse", CRM_meta_has_disk="yes", directory=str(backup))  # as if the link had moved
 
 
 class SynchronousMount(WithDisk):

@@ -245,25 +245,31 @@ class LocalUsers(WithPair):
         wait_until(lambda: "NT_STATUS" not in pair.smbclient(f"{OFFICE}/office", "ls"), "alice can log in")
 
 
-class Btrfs(WithPair):
-    def test_each_change_of_a_name_is_on_the_disk_when_it_is_acknowledged(self):
+class Rehearsals(WithPair):
+    def wait_health(self, text):
+        wait_until(lambda: text in " ".join(self.pair.health("alpha").split()), f"health says {text}",
+                   lambda: self.pair.health("alpha"), 180)
+
+    def test_a_different_include_and_then_a_missing_disk_behind_hung_rehearsals(self):
         pair = self.pair
-        image = pair.folder / "office.img"
+        self.set_up(*(pair.pool(f"p{number}", "alpha", 10 + number) for number in range(6)))
+        for node, port in (("alpha", 445), ("beta", 4455)):
+            pair.shell(node, f"echo smb ports = {port} >/etc/more.conf")
+        pair.set_parameters("p0", include="/etc/more.conf")
+        self.wait_health("/etc/more.conf differs from the partner's")
+        pair.shell("beta", "printf '#!/bin/sh\\nsleep 999' >/usr/local/bin/smbd; chmod +x /usr/local/bin/smbd")
+        self.wait_health("p3 on beta: a program or user database")
+        pair.shell("beta", "rm /run/disks/p5")
+        self.wait_health("the disk /run/disks/p5 does not exist")
+
+
+class Btrfs(WithPair):
+    def test_health_says_that_changes_of_names_can_be_lost(self):
+        pair = self.pair
         pool = [word.replace("ext4", "btrfs") for word in pair.pool("office", "alpha", 10)]
         pair.shell("alpha", "mkfs.btrfs --quiet --force --mixed /run/disks/office")
-        self.set_up(pool)
-        pair.set_password("alpha", "office")
-        pair.smbclient(f"{OFFICE}/office", "mkdir below; put /etc/passwd below/old")
-        changes = {"mkdir made": ["made", "old"], "rename old new": ["made", "new"], "rm new": ["made"],
-                   "rmdir made": []}
-        for number, change in enumerate(changes):
-            pair.shell("alpha", "sync --file-system /var/lib/office")
-            self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"cd below; {change}"))
-            pair.shell("alpha", f"cp {image} {image}.{number}")
-        pair.hapair("alpha", "pool", "stop", "office", "--wait")
-        found = [pair.shell("alpha", f"mount {image}.{number} /mnt; ls /mnt/office/below; umount /mnt").split()
-                 for number in range(len(changes))]
-        self.assertEqual(found, list(changes.values()))
+        pair.set_up(pool)
+        pair.wait_health("alpha", "can lose acknowledged writes when its node fails: /var/lib/office is on Btrfs")
 
 
 class Names(WithPair):

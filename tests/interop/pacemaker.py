@@ -170,6 +170,7 @@ class Story:
         self.wait("pool-a is served again", lambda: self.cluster.settled() and any(self.cluster.serves("pool-a", node) for node in NODES))
         self.expect(not self.cluster.fenced_since(since), "nobody was fenced")
         self.cluster.tool("crm_resource", "--cleanup")
+        self.wait("the cluster has probed pool-a again", lambda: self.cluster.settled() and self.cluster.promoted("pool-a"))
 
     def dead(self):
         since = self.cluster.now()

@@ -1,6 +1,7 @@
 #include "agent/health/readiness/readiness_watch.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 #include "agent/base/os/process_table.h"
 
@@ -63,9 +64,16 @@ void ReadinessWatch::hurry() {
   poll();
 }
 
+// The most overdue check comes first, and a slow one gives up its place, so that no pool can starve the others.
 void ReadinessWatch::poll() {
-  auto running = std::ranges::count_if(pools_, [](const Pool& pool) { return pool.running != nullptr; });
-  for (PoolIndex i = 0; i < pools_.size() && running < kMaxRunningChecks; ++i) {
+  constexpr Duration kSlowCheck = std::chrono::seconds(5);
+  auto running = std::ranges::count_if(
+      pools_, [&](const Pool& pool) { return pool.running && clock_.now() < pool.began + kSlowCheck; });
+  std::vector<PoolIndex> order(pools_.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [this](PoolIndex i) { return pools_[i].due; });
+  for (const PoolIndex i : order) {
+    if (running >= kMaxRunningChecks) break;
     Pool& pool = pools_[i];
     if (pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
@@ -73,6 +81,7 @@ void ReadinessWatch::poll() {
     needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
     const bool rehearses = clock_.now() >= pool.rehearsal_due;
     if (rehearses) pool.rehearsal_due = clock_.now() + kRehearsalInterval;
+    pool.began = clock_.now();
     pool.due = Instant::max();
     pool.running = runner_.run(readiness_call(program_, needs, rehearses ? pool.resources : "", pool.owners),
                                std::bind_front(&ReadinessWatch::on_result, this, i, rehearses));
@@ -85,7 +94,7 @@ void ReadinessWatch::poll() {
 void ReadinessWatch::on_result(PoolIndex index, bool rehearsed, const ProcessResult& result) {
   Pool& pool = pools_[index];
   auto [gaps, facts, rehearsal_passed] = readiness_in(result);
-  if (rehearsed && result.started_at >= pool.served_since) pool.facts = std::move(facts);
+  if (rehearsed && pool.began >= pool.served_since) pool.facts = std::move(facts);
   if (rehearsed && !rehearsal_passed) pool.rehearsal_due = {};
   pool.blocked_group = result.left_behind;
   pool.suspect = !gaps.empty() && pool.gaps.empty() && !pool.suspect && result.end != ProcessResult::End::timed_out;

@@ -48,6 +48,7 @@ class ReadinessWatch {
     bool checked = false;
     bool suspect = false;  // the last check found a gap that a second one must confirm
     Instant due{};
+    Instant began{};
     int blocked_group = 0;  // the process group of a check that hangs in the kernel
     std::unique_ptr<RunningProcess> running{};
 

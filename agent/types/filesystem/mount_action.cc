@@ -15,6 +15,7 @@
 #include "agent/base/os/text.h"
 #include "agent/storage/disk_layers.h"
 #include "agent/types/files/changes.h"
+#include "agent/types/filesystem/loop_images.h"
 #include "agent/types/filesystem/mount_checks.h"
 #include "agent/types/filesystem/mount_copies.h"
 #include "agent/types/filesystem/mount_point.h"
@@ -34,6 +35,12 @@ void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
       if (mount.peer_group == other.peer_group) ::mount(nullptr, mount.point.c_str(), nullptr, MS_PRIVATE, nullptr);
     }
   }
+}
+
+// A file system that a backup has left frozen would keep its disk after the unmount.
+void thaw(const agent::MountEntry& mount) {
+  constexpr unsigned long kThaw = _IOWR('X', 120, int);  // FITHAW, whose header conflicts with <sys/mount.h>
+  ::ioctl(Fd(::open(mount.point.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get(), kThaw, 0);
 }
 
 // Something outside the pool keeps starting processes in it. Without a path, no more can enter. The last one to leave
@@ -96,7 +103,7 @@ class PoolMount {
   [[nodiscard]] OcfResult rehearse(bool has_disk, bool nested) const {
     const Superblock found = has_disk ? read_superblock(device_) : Superblock();
     std::puts(found.uuid.c_str());
-    if (!own_mounts().empty()) return {};
+    if (!own_mounts().empty() || is_mounted_by_another_path()) return {};
     std::string problem = nested ? "" : point_problem();
     if (problem.empty()) problem = driver_problem(type_, options_);
     if (problem.empty() && has_disk) problem = disk_problem(found);
@@ -114,6 +121,7 @@ class PoolMount {
   OcfResult stop() const {
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
     MountCopies copies(device_, real_mount_point(directory_), own_mounts());
+    if (const auto mounts = own_mounts(); !mounts.empty()) thaw(mounts.back());
     Eviction eviction;
     if (OcfResult unmounted = unmount(copies, eviction); !unmounted.ok()) return unmounted;
     while (copies.free_disk(eviction)) {
@@ -123,6 +131,17 @@ class PoolMount {
   }
 
  private:
+  // udev may move a link to another path of the disk while it is mounted.
+  [[nodiscard]] bool is_mounted_by_another_path() const {
+    const auto named = agent::BlockDevice::at(device_);
+    const std::string identity = named ? agent::shared_identity(*named) : "";
+    const std::string point = real_mount_point(directory_);
+    return !identity.empty() && std::ranges::any_of(agent::read_mount_table(), [&](const agent::MountEntry& mount) {
+      const auto mounted = mount.point == point ? mount.device() : std::nullopt;
+      return mounted && agent::shared_identity(*mounted) == identity;
+    });
+  }
+
   [[nodiscard]] std::string point_problem() const {
     if (is_mount_point(directory_)) return "another file system is mounted on " + directory_ + "; unmount it";
     return folder_problem(real_mount_point(directory_));
@@ -153,6 +172,7 @@ class PoolMount {
       const std::string problem = errno_text("cannot unmount " + busy->point);
       if (clock_.now() >= search_at) {
         if (eviction.signal(copies.users({busy, mounts.end()})) && ++waves > kMostWaves) detach(*busy);
+        release_loop_images(*busy, eviction);
         search_at = clock_.now() + kSearchInterval;
       }
       if (!pause()) return result_of(problem);

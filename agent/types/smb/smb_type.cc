@@ -1,6 +1,7 @@
 // hapair's SMB server.
 #include <algorithm>
 #include "agent/types/files/file_server.h"
+#include "agent/types/files/stable_hash.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
@@ -29,6 +30,15 @@ class SmbServer final : public FileServer {
     if (!resource.parameter("realm").empty()) needs.insert({Need::Kind::program, "winbindd", "winbind libnss-winbind"});
     if (!resource.parameter("include").empty()) needs.insert({Need::Kind::file, resource.parameter("include")});
     add_routes(resource, pool, files::parse_smb_server(resource.settings()).clients, needs);
+  }
+  // The files may differ on purpose, so this only warns.
+  void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
+    constexpr std::size_t kLargestBytes = std::size_t{1} << 20U;
+    FileServer::rehearse(resource, rehearsal);
+    const std::string include = resource.parameter("include");
+    const auto text = read_file(include, kLargestBytes);
+    if (text && rehearsal.differs("hash of " + include, files::stable_hash(*text)))
+      rehearsal.add({false, include + " differs from the partner's", "make the two files equal"});
   }
   Usages served_storage(const ResourceConfig& resource) const override {
     const std::string directory = resource.parameter("directory");

@@ -1,0 +1,12 @@
+// A loop device keeps its image's file system busy, although no process has the image open.
+#pragma once
+
+#include "agent/types/filesystem/mount_users.h"
+
+namespace hapair::files {
+
+// Unmounts and detaches the loop devices whose images are on this mount, or signals their users. Repeat it while the
+// mount is busy.
+void release_loop_images(const agent::MountEntry& busy, Eviction& eviction);
+
+}  // namespace hapair::files
