@@ -1,6 +1,5 @@
 #include "agent/types/reservation/returning_paths.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <vector>
 
@@ -26,25 +25,12 @@ std::size_t keys_of_holder(ReservableDisk& disk, ReservationKey key) {
   return state && state->reservation && state->reservation->holder == key ? state->count(key) : 0;
 }
 
-// Only a preemption removes the key of an ended login. It also unregisters all paths but the one that sends it.
-void remove_other_keys(ReservableDisk& disk, ReservationKey key, TestedPaths& tested,
-                       std::vector<std::size_t>& unregistered) {
-  const std::size_t kept = *tested.registered.begin();
-  unregistered.insert(unregistered.end(), std::next(tested.registered.begin()), tested.registered.end());
-  tested.registered = {kept};
-  disk.set_tested(tested);
-  (void)disk.send(kept, {ReserveOutAction::preempt_and_abort, key, key});
-}
-
 }  // namespace
 
 std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
   const std::size_t count = disk.multipath() && !disk.paused() ? keys_of_holder(disk, keys.own()) : 0;
   if (count == 0) return {};
   TestedPaths tested{registered_paths(disk, count), count};
-  // Each new login leaves a key behind, and arrays have room for few.
-  const bool has_old_keys = count > std::max(disk.paths(), disk.tested().keys);
-  if (has_old_keys) tested.registered.clear();
   if (tested.registered.size() == disk.paths()) return {};
   std::vector<std::size_t> returned;
   for (std::size_t path = 0; path < disk.paths(); ++path) {
@@ -54,12 +40,8 @@ std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
     if (is_refusal(sent)) returned.push_back(path);
   }
   disk.set_tested(tested);
-  // A path that does not answer would lose its registration too.
-  const bool removes_keys =
-      has_old_keys && !tested.registered.empty() && tested.registered.size() + returned.size() == disk.paths();
-  if (returned.empty() && !removes_keys) return {};
+  if (returned.empty()) return {};
   if (const auto paused = disk.set_paused(true); !paused) return paused.error().text;
-  if (removes_keys) remove_other_keys(disk, keys.own(), tested, returned);
   // If a registration fails, the next monitor retries it.
   for (const std::size_t path : returned) {
     if (disk.send(path, {ReserveOutAction::register_key, {}, keys.own()})) tested.registered.insert(path);
@@ -67,7 +49,6 @@ std::string register_returned_paths(ReservableDisk& disk, const Keyring& keys) {
   if (std::string problem = end_pause(disk, keys); !problem.empty()) return problem;
   tested.keys = keys_of_holder(disk, keys.own());
   if (tested.keys == 0) return {};
-  if (!removes_keys) tested.keys = std::min(tested.keys, disk.paths());  // so that the next monitor sees the surplus
   disk.set_tested(tested);
   const auto refreshed = disk.refresh();
   return refreshed ? *refreshed : refreshed.error();

@@ -95,31 +95,6 @@ TEST_F(RaidSet, APathWithANewLoginIsRegisteredAndTheStopRemovesItsOldKey) {
   EXPECT_FALSE(disks_[0].holder);
 }
 
-TEST_F(RaidSet, MonitorsRemoveTheKeysOfEndedLoginsDuringAPause) {
-  start_reservation(alphas_, alpha_);
-  disks_[0].before_command = [this](const ReserveOut& command) {
-    EXPECT_TRUE(command.action == ReserveOutAction::change_key || alphas_[0]->paused());
-  };
-  for (const std::size_t path : {0U, 1U, 0U}) {
-    at(alphas_, 0).log_in_again(path);
-    for (int round = 0; round < 2; ++round)
-      EXPECT_EQ(monitor_reservation(alphas_, alpha_, kMending).code, kReserveDone);
-    EXPECT_EQ(disks_[0].registered.size(), 2U);
-    EXPECT_FALSE(alphas_[0]->paused());
-  }
-  for (const std::size_t path : {0U, 1U})
-    EXPECT_TRUE(alphas_[0]->send(path, {ReserveOutAction::change_key, alpha_.own(), alpha_.own()}));
-}
-
-TEST_F(RaidSet, OldKeysStayWhileAPathIsSilent) {
-  start_reservation(alphas_, alpha_);
-  at(alphas_, 0).log_in_again(0);
-  monitor_reservation(alphas_, alpha_, kMending);
-  at(alphas_, 0).silent = {1};
-  monitor_reservation(alphas_, alpha_, kMending);
-  EXPECT_TRUE(disks_[0].registered.contains({"alpha", 1}));
-}
-
 TEST_F(RaidSet, OneKeyForSeveralPathsNeedsNoWarningAndNoCommand) {
   at(alphas_, 0).nexus_of[1] = 0;
   start_reservation(alphas_, alpha_);
