@@ -66,6 +66,8 @@ set_target_properties(hapair_ports PROPERTIES EXPORT_NAME ports)
 install(TARGETS hapair_ports EXPORT hapair LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}
   COMPONENT libhapair-ports0 NAMELINK_COMPONENT libhapair-ports-dev)
 install(FILES ccm/client/hapair_ports.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/hapair)
+install(DIRECTORY ccm/client/examples/write-log DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/libhapair-ports-dev/examples)
+install(FILES ccm/client/examples/ping_pong.c DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/libhapair-ports-dev/examples)
 install(EXPORT hapair NAMESPACE hapair:: FILE hapair-config.cmake DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/hapair)
 write_basic_package_version_file(hapair-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/hapair-config-version.cmake DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/hapair)

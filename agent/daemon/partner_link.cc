@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "agent/daemon/consumer_view.h"
 #include "ccm/version/version.h"
 #include "heartbeat/observed.h"
 
@@ -111,7 +112,7 @@ void PartnerLink::on_tick() {
       if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) {
         listener_->own_ccm_changed(false, why);
         reported_lost_ = true;
-        listener_->partner_assessed(*assessment);
+        report(*assessment);
       }
     }
   } else if (clock_->now() >= next_try_) {
@@ -135,6 +136,7 @@ void PartnerLink::try_connect() {
   end_poison();  // a restarted ccmd knows no order, and will answer none
   listener_->own_ccm_changed(true, "");
   if (published_) client_->publish(published_->agent, published_->extension);
+  show_consumers();
   client_->set_refused_config(refused_config_);
   give_feed();
   client_->beat();
@@ -177,7 +179,7 @@ void PartnerLink::lose(const std::string& why) {
     reported_fed_until_.reset();
     listener_->watchdog_changed(reported_watchdog_, reported_fed_until_);
   }
-  if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) listener_->partner_assessed(*assessment);
+  if (const auto assessment = watch_.own_ccm_lost(clock_->now(), why)) report(*assessment);
 }
 
 void PartnerLink::look() {
@@ -215,9 +217,18 @@ void PartnerLink::take(const ccm::ObservationLayout& raw) {
     reported_sighting_ = sighting;
     listener_->partner_seen(*sighting);
   }
-  if (assessment) listener_->partner_assessed(*assessment);
+  if (assessment) report(*assessment);
   if (sealed) take_page(raw, *seen.page);
   if (client_) update_heard(seen.when);
+}
+
+void PartnerLink::report(const heartbeat::Assessment& assessment) {
+  show_consumers();
+  listener_->partner_assessed(assessment);
+}
+
+void PartnerLink::show_consumers() {
+  if (client_ && published_) client_->publish(consumer_view(watch_.assessment().verdict, published_->agent));
 }
 
 bool PartnerLink::rails_silent() const { return watch_.assessment().verdict == heartbeat::Verdict::interconnect_lost; }
@@ -262,6 +273,7 @@ void PartnerLink::update_heard(Instant now) {
 void PartnerLink::publish(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension) {
   published_ = {block, extension};
   if (client_) client_->publish(block, extension);
+  show_consumers();
 }
 
 void PartnerLink::set_refused_config(bool refused) {

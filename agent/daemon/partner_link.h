@@ -99,6 +99,8 @@ class PartnerLink final : public Poisoner {
   void deliver(PartnerBlock status);
   void update_heard(Instant now);
   [[nodiscard]] bool rails_silent() const;
+  void report(const heartbeat::Assessment& assessment);
+  void show_consumers();
   void on_tick();
   void arm_tick();
   void beat_with_ccm();

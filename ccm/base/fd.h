@@ -52,6 +52,9 @@ class Mapping {
 
   // Maps `size` bytes of `fd`, shared, from offset 0. The caller has made sure that the file has that many.
   static std::expected<Mapping, std::string> map(const Fd& fd, std::size_t size, bool writable);
+  // The same, writable, and with every page present. It never keeps the process's other threads from mapping memory
+  // for long, as a large map() does once the process has locked its memory.
+  static std::expected<Mapping, std::string> map_present(const Fd& fd, std::size_t size);
   [[nodiscard]] std::span<std::byte> bytes() const { return bytes_; }
   [[nodiscard]] bool valid() const { return !bytes_.empty(); }
   void reset();
@@ -61,6 +64,12 @@ class Mapping {
  private:
   std::span<std::byte> bytes_;
 };
+
+// Neither blocks if the descriptor is a non-blocking eventfd or timerfd.
+void raise_event(const Fd& event);
+void consume_event(const Fd& event);
+// `events` are epoll's. They are reported with the descriptor's number in data.fd.
+[[nodiscard]] bool add_to_epoll(int epoll, int fd, unsigned events);
 
 // Returns "what: strerror(errno)".
 std::string errno_text(const std::string& what);

@@ -8,8 +8,6 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "ccm/base/fd.h"
-
 namespace hapair {
 
 std::expected<void, std::string> replace_file(const std::string& path, std::string_view content, Durability durability,
@@ -22,15 +20,21 @@ std::expected<void, std::string> replace_file(const std::string& path, std::stri
 
 std::expected<void, std::string> replace_entry(const std::string& path, std::string_view content, Durability durability,
                                                unsigned mode) {
+  return replace_entry_by(path, durability, mode, [content](const Fd& file) {
+    errno = ENOSPC;  // a short write does not set errno
+    return ::write(file.get(), content.data(), content.size()) == std::ssize(content);
+  });
+}
+
+std::expected<void, std::string> replace_entry_by(const std::string& path, Durability durability, unsigned mode,
+                                                  const std::function<bool(const Fd&)>& write) {
   const std::filesystem::path target = path;
   std::string temporary = target.string() + ".XXXXXX~";
   const Fd file(::mkostemps(temporary.data(), 1, O_CLOEXEC));
   if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
   const bool durable = durability == Durability::on_disk;
-  errno = ENOSPC;  // a short write does not set errno
-  if (::fchmod(file.get(), mode) != 0 ||
-      ::write(file.get(), content.data(), content.size()) != static_cast<ssize_t>(content.size()) ||
-      (durable && ::fsync(file.get()) != 0) || ::rename(temporary.c_str(), target.c_str()) != 0) {
+  if (::fchmod(file.get(), mode) != 0 || !write(file) || (durable && ::fsync(file.get()) != 0) ||
+      ::rename(temporary.c_str(), target.c_str()) != 0) {
     const std::string why = errno_text("cannot write " + path);
     ::unlink(temporary.c_str());
     return std::unexpected(why);

@@ -3,8 +3,11 @@
 
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <string>
 #include <string_view>
+
+#include "ccm/base/fd.h"
 
 namespace hapair {
 
@@ -16,5 +19,9 @@ enum class Durability : std::uint8_t { until_reboot, on_disk };
 // Replaces a symbolic link itself, and reads none.
 [[nodiscard]] std::expected<void, std::string> replace_entry(const std::string& path, std::string_view content,
                                                              Durability durability, unsigned mode = 0600);
+// The same for content that `write` produces. It returns false, with errno set, if it fails.
+[[nodiscard]] std::expected<void, std::string> replace_entry_by(const std::string& path, Durability durability,
+                                                                unsigned mode,
+                                                                const std::function<bool(const Fd&)>& write);
 
 }  // namespace hapair

@@ -1,5 +1,6 @@
 #include "ccm/base/unix_socket.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -40,6 +41,11 @@ std::expected<Fd, std::string> listen_privately(const std::string& path, int bac
   if (::fchmod(socket.get(), 0600) != 0 || !bind_unix(socket, path) || ::listen(socket.get(), backlog) != 0)
     return std::unexpected(errno_text(path));
   return socket;
+}
+
+bool hung_up(int socket) {
+  pollfd state{socket, POLLRDHUP, 0};
+  return socket < 0 || ::poll(&state, 1, 0) > 0;
 }
 
 }  // namespace hapair

@@ -16,5 +16,7 @@ Fd unix_socket(int type);
 [[nodiscard]] bool bind_unix(const Fd& socket, const std::string& path);
 // A nonblocking packet socket for this user only. It replaces what is at the path.
 std::expected<Fd, std::string> listen_privately(const std::string& path, int backlog);
+// True once the peer has closed its end, even if input is left.
+bool hung_up(int socket);
 
 }  // namespace hapair

@@ -27,8 +27,6 @@ void detach_terminal() {
 
 }  // namespace
 
-void mark_as_storage_daemon(char** argv) { argv[0][0] = '@'; }
-
 EarlyDaemon EarlyDaemon::become(const std::function<void()>& afterwards) {
   std::array<int, 2> ends{-1, -1};
   EarlyDaemon daemon;
@@ -55,15 +53,6 @@ EarlyDaemon EarlyDaemon::become(const std::function<void()>& afterwards) {
 void EarlyDaemon::started() {
   (void)!::write(to_parent_.get(), "s", 1);
   to_parent_.reset();
-}
-
-RealRoot::RealRoot() : proc_(::open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC)) {}
-
-std::expected<void, std::string> RealRoot::follow() const {
-  const Fd root(::openat(proc_.get(), "1/root", O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!root.valid()) return std::unexpected(errno_text("the root of process 1"));
-  if (::fchdir(root.get()) != 0 || ::chroot(".") != 0) return std::unexpected(errno_text("chroot to process 1's root"));
-  return {};
 }
 
 }  // namespace hapair::ccm

@@ -11,11 +11,14 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
-#include <cstring>
+#include <filesystem>
 #include <limits>
 #include <utility>
+#include <vector>
 
+#include "ccm/base/descriptor_packet.h"
 #include "ccm/base/unix_socket.h"
+#include "ccm/client/not_inherited.h"
 #include "ccm/client/port_state.h"
 #include "ccm/wire/observation_ring.h"
 #include "ccm/wire/session_block.h"
@@ -24,6 +27,9 @@ namespace hapair::ccm {
 namespace {
 
 ClientError broken(const std::string& text) { return {ClientError::Kind::broken, ClientRefusal::none, text}; }
+ClientError refused(const std::string& text) { return {ClientError::Kind::refused, ClientRefusal::none, text}; }
+
+ClientError too_old() { return refused("this needs ccmd 0.5.0 or later; after an upgrade, restart ccmd"); }
 
 std::expected<Fd, ClientError> connect_socket(const std::string& path) {
   if (path.size() > kMaxSocketPath) return std::unexpected(broken(path + ": the socket path is too long"));
@@ -38,39 +44,34 @@ std::expected<Fd, ClientError> connect_socket(const std::string& path) {
   return socket;
 }
 
-struct Answer {
+ClientPacket packet_of(ClientMessage message) {
   ClientPacket packet{};
-  std::array<Fd, 3> fds;
-  std::size_t fd_count = 0;
+  packet.message = std::to_underlying(message);
+  packet.protocol = kClientProtocol;
+  return packet;
+}
+
+struct Answer : ReceivedPacket {
+  ClientPacket packet{};
 };
 
 // Receives one packet and its descriptors. Extra descriptors are closed.
 std::expected<Answer, ClientError> receive(int socket, Duration patience) {
+  const SystemClock clock;
+  const Instant end = clock.now() + patience;
   pollfd waiting{socket, POLLIN, 0};
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(patience).count();
-  if (::poll(&waiting, 1, static_cast<int>(ms)) <= 0) {
-    return std::unexpected(broken("ccmd accepted the connection but did not answer; it is hung or overloaded"));
+  while (true) {
+    const auto ms = std::chrono::ceil<std::chrono::milliseconds>(end - clock.now()).count();
+    const int ready =
+        ::poll(&waiting, 1, static_cast<int>(std::clamp<std::int64_t>(ms, 0, std::numeric_limits<int>::max())));
+    if (ready > 0) break;
+    if (ready == 0 || errno != EINTR)
+      return std::unexpected(broken("ccmd accepted the connection but did not answer; it is hung or overloaded"));
   }
-  Answer answer;
-  iovec part{&answer.packet, sizeof answer.packet};
-  alignas(cmsghdr) std::array<char, CMSG_SPACE(8 * sizeof(int))> control{};
-  msghdr message{};
-  message.msg_iov = &part;
-  message.msg_iovlen = 1;
-  message.msg_control = control.data();
-  message.msg_controllen = control.size();
-  const ssize_t n = ::recvmsg(socket, &message, MSG_CMSG_CLOEXEC | MSG_DONTWAIT);
+  ClientPacket packet{};
+  Answer answer{receive_with_descriptors(socket, std::as_writable_bytes(std::span(&packet, 1))), packet};
+  const ssize_t n = answer.bytes;
   if (n == 0) return std::unexpected(broken("ccmd closed the connection; it has stopped"));
-  for (cmsghdr* part_of = CMSG_FIRSTHDR(&message); part_of != nullptr; part_of = CMSG_NXTHDR(&message, part_of)) {
-    if (part_of->cmsg_level != SOL_SOCKET || part_of->cmsg_type != SCM_RIGHTS) continue;
-    const std::size_t count = (part_of->cmsg_len - CMSG_LEN(0)) / sizeof(int);
-    for (std::size_t i = 0; i < count; ++i) {
-      int fd = -1;
-      std::memcpy(&fd, CMSG_DATA(part_of) + i * sizeof(int), sizeof fd);
-      Fd owned(fd);
-      if (answer.fd_count < answer.fds.size()) answer.fds[answer.fd_count++] = std::move(owned);
-    }
-  }
   if (n != static_cast<ssize_t>(sizeof answer.packet)) {
     return std::unexpected(
         broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade"));
@@ -78,9 +79,18 @@ std::expected<Answer, ClientError> receive(int socket, Duration patience) {
   return answer;
 }
 
-std::expected<void, ClientError> send(int socket, const ClientPacket& packet) {
-  const ssize_t n = ::send(socket, &packet, sizeof packet, MSG_NOSIGNAL | MSG_DONTWAIT);
-  if (n == static_cast<ssize_t>(sizeof packet)) return {};
+// A late answer would be taken for the next one, so the registration ends without an answer.
+std::expected<Answer, ClientError> receive_or_hang_up(int socket, Duration patience) {
+  auto answer = receive(socket, patience);
+  if (answer) return answer;
+  const ClientPacket goodbye = packet_of(ClientMessage::goodbye);
+  (void)send_with_descriptors(socket, std::as_bytes(std::span(&goodbye, 1)), {});
+  (void)::shutdown(socket, SHUT_RDWR);
+  return answer;
+}
+
+std::expected<void, ClientError> send(int socket, const ClientPacket& packet, std::span<const int> fds = {}) {
+  if (send_with_descriptors(socket, std::as_bytes(std::span(&packet, 1)), fds)) return {};
   return std::unexpected(broken(errno_text("cannot send to ccmd")));
 }
 
@@ -109,10 +119,45 @@ ClientError refusal_of(const ClientPacket& packet) {
 
 constexpr std::uint64_t whole_pages(std::uint64_t bytes) { return (bytes + 4095) / 4096 * 4096; }
 
+using KeptMemories = std::array<std::optional<KeptMemory>, kMaxClientPorts>;
+
+std::expected<KeptMemories, ClientError> open_files(const PortsRequest& request, KeptMemory::Request each) {
+  constexpr std::uint64_t kFourGib = std::uint64_t{1} << 32U;
+  KeptMemories kept;
+  for (each.port = 0; each.port < kMaxClientPorts; ++each.port) {
+    each.path = request.files.at(each.port);
+    if (each.path.empty()) continue;
+    if (each.port >= request.ports) return std::unexpected(refused(each.path + " is for a port that is not requested"));
+    if (each.memory_bytes == 0 || each.memory_bytes >= kFourGib)
+      return std::unexpected(refused("a port needs at least one page of memory, and less than 4 GiB"));
+    auto opened = KeptMemory::open(each);
+    if (!opened) return std::unexpected(refused(opened.error()));
+    kept.at(each.port).emplace(std::move(*opened));
+  }
+  return kept;
+}
+
+std::expected<void, ClientError> send_request(int socket, const PortsRequest& request, const KeptMemories& kept) {
+  ClientPacket packet = packet_of(ClientMessage::ports);
+  packet.ports = request.ports;
+  packet.memory_bytes = whole_pages(request.memory_bytes);
+  packet.staging_bytes = whole_pages(request.staging_bytes);
+  packet.rights = (request.partner_reads ? kPartnerReads : 0U) | (request.partner_writes ? kPartnerWrites : 0U);
+  packet.flags = (request.direct != nullptr ? kPortsDirect : 0U) | (request.awaits_dispatch ? kPortsAwaitDispatch : 0U);
+  std::vector<int> files;
+  for (std::size_t port = 0; port < kept.size(); ++port) {
+    if (!kept.at(port)) continue;
+    packet.port |= 1U << port;
+    files.push_back(kept.at(port)->memory().get());
+  }
+  return send(socket, packet, files);
+}
+
 }  // namespace
 
 struct Client::State {
   Fd socket;
+  std::shared_ptr<void> not_inherited;
   Fd event;
   Mapping ring_memory;
   Mapping block_memory;
@@ -122,6 +167,9 @@ struct Client::State {
   std::uint64_t beat = 0;
   std::uint64_t poison_asked = 0;
   std::string ccm_version;
+  bool extended = false;  // see kWelcomeExtended
+  std::string name;
+  std::string run_dir;
 
   ObservationRing& ring() const { return *reinterpret_cast<ObservationRing*>(ring_memory.bytes().data()); }
   ClientBlock& block() const { return *reinterpret_cast<ClientBlock*>(block_memory.bytes().data()); }
@@ -134,11 +182,13 @@ Client::~Client() = default;
 
 std::expected<Client, ClientError> Client::connect(const std::string& socket_path, std::string_view name, Duration pace,
                                                    Duration patience) {
+  if (name.empty() || name.size() >= ClientPacket().name.size()) {
+    return std::unexpected(
+        ClientError{ClientError::Kind::refused, ClientRefusal::malformed, "a consumer's name has 1 to 23 bytes"});
+  }
   auto socket = connect_socket(socket_path);
   if (!socket) return std::unexpected(socket.error());
-  ClientPacket hello{};
-  hello.message = static_cast<std::uint32_t>(ClientMessage::hello);
-  hello.protocol = kClientProtocol;
+  ClientPacket hello = packet_of(ClientMessage::hello);
   hello.pace_us = static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::microseconds>(pace).count());
   put_name(hello.name, name);
   if (auto sent = send(socket->get(), hello); !sent) return std::unexpected(sent.error());
@@ -165,6 +215,10 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
   state->incarnation = Incarnation(answer->packet.incarnation);
   state->life = answer->packet.life;
   state->ccm_version = name_in(answer->packet.name);
+  state->extended = (answer->packet.flags & kWelcomeExtended) != 0;
+  state->name = name;
+  std::error_code ignored;
+  state->run_dir = std::filesystem::absolute(socket_path, ignored).parent_path();
   if (state->ring().magic != kRingMagic)
     return std::unexpected(broken("ccmd's shared memory has an unexpected format"));
   state->reader.emplace(state->ring());
@@ -180,11 +234,7 @@ void Client::acknowledge_events() {
 
 int Client::socket_fd() const { return state_->socket.get(); }
 
-bool Client::alive() {
-  char byte = 0;
-  const ssize_t n = ::recv(state_->socket.get(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT);
-  return n > 0 || (n < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR));
-}
+bool Client::alive() { return !hung_up(state_->socket.get()); }
 
 bool Client::next(ObservationLayout& into) { return state_->reader->next(into); }
 std::uint64_t Client::missed() const { return state_->reader->missed(); }
@@ -246,6 +296,10 @@ void Client::publish(const AgentBlockLayout& agent, const AgentExtensionLayout& 
   sequence_write(block.agent_sequence, agent_status(block), {agent, extension});
 }
 
+void Client::publish(const AgentViewLayout& view) {
+  if (carries_extension()) sequence_write(state_->block().view_sequence, state_->block().view, view);
+}
+
 std::uint64_t Client::ask_for_poison(bool resets) {
   const std::uint64_t number = ++state_->poison_asked | (resets ? kPoisonResets : 0);
   std::atomic_ref<std::uint64_t>(state_->block().poison_asked).store(number, std::memory_order_release);
@@ -265,9 +319,7 @@ void Client::poison_not_obeyed(std::uint64_t number) {
 }
 
 std::expected<void, ClientError> Client::set_phase(BootPhase phase, Duration patience) {
-  ClientPacket packet{};
-  packet.message = static_cast<std::uint32_t>(ClientMessage::phase);
-  packet.protocol = kClientProtocol;
+  ClientPacket packet = packet_of(ClientMessage::phase);
   packet.phase = static_cast<std::uint32_t>(phase);
   if (auto sent = send(state_->socket.get(), packet); !sent) return sent;
   const auto answer = receive(state_->socket.get(), patience);
@@ -277,9 +329,7 @@ std::expected<void, ClientError> Client::set_phase(BootPhase phase, Duration pat
 }
 
 std::expected<void, ClientError> Client::reload_keys(Duration patience) {
-  ClientPacket packet{};
-  packet.message = static_cast<std::uint32_t>(ClientMessage::reload_keys);
-  packet.protocol = kClientProtocol;
+  ClientPacket packet = packet_of(ClientMessage::reload_keys);
   if (auto sent = send(state_->socket.get(), packet); !sent) return sent;
   const auto answer = receive(state_->socket.get(), patience);
   if (!answer) return std::unexpected(answer.error());
@@ -294,19 +344,22 @@ void Client::set_refused_config(bool refused) {
 const std::string& Client::ccm_version() const { return state_->ccm_version; }
 
 std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& request, Duration patience) {
-  ClientPacket packet{};
-  packet.message = static_cast<std::uint32_t>(ClientMessage::ports);
-  packet.protocol = kClientProtocol;
-  packet.ports = request.ports;
-  packet.memory_bytes = whole_pages(request.memory_bytes);
-  packet.staging_bytes = whole_pages(request.staging_bytes);
-  packet.rights = (request.partner_reads ? kPartnerReads : 0U) | (request.partner_writes ? kPartnerWrites : 0U);
-  if (auto sent = send(state_->socket.get(), packet); !sent) return std::unexpected(sent.error());
+  if (!state_->extended && !std::ranges::all_of(request.files, &std::string::empty)) return std::unexpected(too_old());
+  auto kept = open_files(request, {.path = {},
+                                   .run_dir = state_->run_dir,
+                                   .consumer = state_->name,
+                                   .memory_bytes = whole_pages(request.memory_bytes),
+                                   .patience = patience});
+  if (!kept) return std::unexpected(kept.error());
+  if (auto sent = send_request(state_->socket.get(), request, *kept); !sent) return std::unexpected(sent.error());
   const SystemClock clock;
   const Instant deadline = clock.now() + patience;
-  auto made = receive(state_->socket.get(), patience);
+  auto made = receive_or_hang_up(state_->socket.get(), patience);
   if (!made) return std::unexpected(made.error());
   if (made->packet.message == static_cast<std::uint32_t>(ClientMessage::refuse)) {
+    for (const auto& each : *kept) {
+      if (each) each->discard_if_fresh();
+    }
     return std::unexpected(refusal_of(made->packet));
   }
   const ClientError strange =
@@ -319,7 +372,7 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
   ports.kick_ = std::move(made->fds[0]);
   ports.wake_ = std::move(made->fds[1]);
   for (std::uint32_t i = 0; i < request.ports; ++i) {
-    auto one = receive(state_->socket.get(), std::max(deadline - clock.now(), Duration::zero()));
+    auto one = receive_or_hang_up(state_->socket.get(), std::max(deadline - clock.now(), Duration::zero()));
     if (!one) return std::unexpected(one.error());
     if (one->packet.message != static_cast<std::uint32_t>(ClientMessage::port) || one->fd_count != 2 ||
         one->packet.port != i) {
@@ -327,16 +380,35 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
     }
     auto state = Port::State::map(one->fds[0], one->fds[1]);
     if (!state) return std::unexpected(broken(state.error()));
+    if (kept->at(i)) (*state)->memory.exclude_from_children();
+    (*state)->kept = std::move(kept->at(i));
     ports.ports_.push_back(Port::State::port_of(std::move(*state)));
   }
+  if (auto started = ports.start(state_->socket.get(), request.direct); !started)
+    return std::unexpected(broken(started.error()));
+  if (request.ends_with_process) state_->not_inherited = keep_from_children(state_->socket.get());
   return ports;
 }
 
+std::expected<PairWatch, ClientError> Client::watch_pair(Duration patience) {
+  if (!state_->extended) return std::unexpected(too_old());
+  ClientPacket packet = packet_of(ClientMessage::watch);
+  if (auto sent = send(state_->socket.get(), packet); !sent) return std::unexpected(sent.error());
+  auto answer = receive_or_hang_up(state_->socket.get(), patience);
+  if (!answer) return std::unexpected(answer.error());
+  if (answer->packet.message != static_cast<std::uint32_t>(ClientMessage::watching) || answer->fd_count != 2)
+    return std::unexpected(refusal_of(answer->packet));
+  auto memory = map_checked(answer->fds[0], sizeof(PairViewMemory), false);
+  if (!memory) return std::unexpected(memory.error());
+  auto watch = PairWatch::make(std::move(*memory), std::move(answer->fds[1]), state_->socket.get());
+  if (!watch) return std::unexpected(broken(watch.error()));
+  return std::move(*watch);
+}
+
 void Client::leave() {
-  ClientPacket packet{};
-  packet.message = static_cast<std::uint32_t>(ClientMessage::goodbye);
-  packet.protocol = kClientProtocol;
+  ClientPacket packet = packet_of(ClientMessage::goodbye);
   (void)send(state_->socket.get(), packet);
+  state_->not_inherited.reset();
   state_->socket.reset();
 }
 

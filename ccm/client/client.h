@@ -13,6 +13,7 @@
 #include "ccm/base/fd.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
+#include "ccm/client/pair_watch.h"
 #include "ccm/client/ports.h"
 #include "ccm/wire/observation.h"
 
@@ -71,6 +72,8 @@ class Client {
   void progress(const Progress& now);
   void publish(const AgentBlockLayout& agent);
   void publish(const AgentBlockLayout& agent, const AgentExtensionLayout& extension);
+  // For hapaird: what watchers see.
+  void publish(const AgentViewLayout& view);
   // False for a ccmd before 0.5.0, which publishes only the block.
   [[nodiscard]] bool carries_extension() const;
 
@@ -107,6 +110,8 @@ class Client {
   [[nodiscard]] const std::string& ccm_version() const;
   // Requests this client's ports, once per registration. Blocks for at most `patience`. A refusal states the limits.
   std::expected<Ports, ClientError> request_ports(const PortsRequest& request, Duration patience);
+  // Call it once per registration. Blocks for at most `patience`. The result must not outlive this client.
+  std::expected<PairWatch, ClientError> watch_pair(Duration patience);
   // Unregisters, so that the partner sees "left" instead of "gone".
   void leave();
 

@@ -1,25 +1,25 @@
 #include "ccm/client/ports.h"
 
-#include <fcntl.h>
+#include <sys/epoll.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
-#include <cstring>
+#include <limits>
 #include <utility>
 
 #include "ccm/client/port_state.h"
-#include "ccm/wire/observation.h"
-#include "ccm/wire/session_block.h"
 
 namespace hapair::ccm {
 namespace {
 
-constexpr std::uint32_t kNoSlot = 0xffff'ffff;
+PortDone outcome_of(const PortCompletion& completion) {
+  return {completion.id, static_cast<PortResult>(completion.result), static_cast<FabricError>(completion.error)};
+}
 
-std::uint32_t load(std::uint32_t& word) { return std::atomic_ref(word).load(std::memory_order_acquire); }
-void store(std::uint32_t& word, std::uint32_t value) { std::atomic_ref(word).store(value, std::memory_order_release); }
+int timeout_ms_of(Duration patience) {
+  const std::int64_t ms = std::chrono::ceil<std::chrono::milliseconds>(patience).count();
+  return static_cast<int>(std::clamp<std::int64_t>(ms, -1, std::numeric_limits<int>::max()));
+}
 
 std::expected<std::uint64_t, std::string> size_of(const Fd& fd) {
   struct stat st{};
@@ -48,26 +48,24 @@ std::string_view text_of(PostError error) {
 // ---- one port ----------------------------------------------------------------------------------------------------
 
 std::expected<std::unique_ptr<Port::State>, std::string> Port::State::map(const Fd& memory, const Fd& channel) {
+  const std::unexpected<std::string> strange(
+      "ccmd's port memory has an unexpected format; restart ccmd and this program after an upgrade");
   auto made = std::make_unique<State>();
   const auto memory_size = size_of(memory);
   const auto control_size = size_of(channel);
-  if (!memory_size || !control_size || *control_size < kStagingOffset || *memory_size == 0) {
-    return std::unexpected(
-        "ccmd's port memory has an unexpected format; restart ccmd and this program after an upgrade");
-  }
-  auto memory_map = Mapping::map(memory, *memory_size, true);
+  if (!memory_size || !control_size || *control_size < kStagingOffset) return strange;
   auto control_map = Mapping::map(channel, *control_size, true);
-  if (!memory_map) return std::unexpected(memory_map.error());
   if (!control_map) return std::unexpected(control_map.error());
-  made->memory = std::move(*memory_map);
   made->control = std::move(*control_map);
   made->staging = made->control.bytes().subspan(kStagingOffset);
   const PortChannel& words = made->channel();
-  if (words.magic != kPortChannelMagic || words.memory_bytes != *memory_size ||
+  if (words.magic != kPortChannelMagic || words.memory_bytes == 0 || words.memory_bytes > *memory_size ||
       words.staging_bytes != made->staging.size()) {
-    return std::unexpected(
-        "ccmd's port memory has an unexpected format; restart ccmd and this program after an upgrade");
+    return strange;
   }
+  auto memory_map = Mapping::map(memory, words.memory_bytes, true);
+  if (!memory_map) return std::unexpected(memory_map.error());
+  made->memory = std::move(*memory_map);
   return made;
 }
 
@@ -82,21 +80,15 @@ std::optional<std::uint64_t> Port::State::address_of(std::span<const std::byte> 
   return within(staging, memory.bytes().size());
 }
 
-void Port::State::submit(const PortSubmission& submission) {
-  PortChannel& words = channel();
-  words.submissions.at(submitted % kSubmissionSlots) = submission;
-  store(words.submitted, ++submitted);
-  unflushed = true;
-}
-
 std::expected<void, PostError> Port::State::post(PortSubmission submission) {
   if (!partner.ready) return std::unexpected(PostError::not_ready);
-  if (outstanding >= kSubmissionSlots) return std::unexpected(PostError::queue_full);
+  if (outstanding.full()) return std::unexpected(PostError::queue_full);
   submission.standing = standing;
   const bool message = submission.operation == static_cast<std::uint32_t>(PortOperation::send);
-  send_slots.at((first_outstanding + outstanding) % kSubmissionSlots) = message ? submission.slot : kNoSlot;
-  ++outstanding;
-  submit(submission);
+  outstanding.push({submission.id, message ? submission.slot : kNoSlot});
+  channel().submissions.at(submitted % kSubmissionSlots) = submission;
+  store_shared(channel().submitted, ++submitted);
+  needs_kick |= direct == nullptr;
   return {};
 }
 
@@ -122,24 +114,30 @@ void Port::State::take_message(std::size_t number, const PortCompletion& complet
   if (completion.slot >= kMessageSlots || completion.bytes > kMaxMessageBytes) return;  // invalid
   const MessageSlot& slot = channel().received.at(completion.slot);
   handler.received(number, std::span(slot).subspan(sizeof(MessageHeader), completion.bytes));
-  store(channel().released, ++released);
-  unflushed = true;
+  store_shared(channel().consumed, consumed);
+  store_shared(channel().released, ++released);
+  // ccmd also finds released slots whenever a message arrives.
+  needs_kick |= released - load_shared(channel().releases_taken) >= MessageGrants::kWorthTelling;
 }
 
-void Port::State::take_operation(std::size_t number, const PortCompletion& completion, PortHandler& handler) {
-  if (outstanding == 0) return;
-  const std::uint32_t slot = send_slots.at(first_outstanding % kSubmissionSlots);
-  if (slot != kNoSlot) slot_used.at(slot) = false;
-  first_outstanding = (first_outstanding + 1) % kSubmissionSlots;
-  --outstanding;
-  handler.completed(
-      number, {completion.id, static_cast<PortResult>(completion.result), static_cast<FabricError>(completion.error)});
+// An older ccmd can complete operations out of order, so the slot is found by the ID.
+void Port::State::take_operation(std::size_t number, const PortDone& done, PortHandler& handler) {
+  std::size_t at = 0;
+  while (at < outstanding.size() && outstanding.at(at).id != done.id) ++at;
+  if (at == outstanding.size()) return;
+  for (; at > 0; --at) std::swap(outstanding.at(at), outstanding.at(at - 1));
+  if (outstanding.front().slot != kNoSlot) slot_used.at(outstanding.front().slot) = false;
+  outstanding.pop();
+  handler.completed(number, done);
 }
 
 void Port::State::take_standing(std::size_t number, const PortCompletion& completion, PortHandler& handler) {
   const bool was_ready = partner.ready;
   const auto state = static_cast<PortStandingState>(completion.result);
   standing = completion.standing;
+  needs_kick = true;
+  if (direct != nullptr && state == PortStandingState::ready && completion.order == direct->order)
+    direct->sender.allow(standing, completion.rights);
   partner = {.ready = state == PortStandingState::ready,
              .memory_bytes = completion.bytes,
              .reads = (completion.rights & kPartnerReads) != 0,
@@ -160,29 +158,46 @@ void Port::State::take_standing(std::size_t number, const PortCompletion& comple
   handler.partner_gone(number, left);
 }
 
-void Port::State::complete(std::size_t number, const PortCompletion& completion, PortHandler& handler) {
-  switch (static_cast<PortCompletionKind>(completion.kind)) {
-    case PortCompletionKind::operation:
-      return take_operation(number, completion, handler);
-    case PortCompletionKind::message:
-      return take_message(number, completion, handler);
-    case PortCompletionKind::standing:
-      return take_standing(number, completion, handler);
-  }
+std::size_t Port::State::take_direct_results(std::size_t number, PortHandler& handler) {
+  std::size_t calls = 0;
+  // A callback that posts and flushes could add results without end.
+  for (; calls < kSubmissionSlots && direct->sender.has_results(); ++calls)
+    take_operation(number, outcome_of(*direct->sender.next_result()), handler);
+  return calls;
 }
 
-std::size_t Port::State::dispatch(std::size_t number, PortHandler& handler) {
-  std::size_t entries = 0;
+// ccmd sees an event as consumed only after its callback, because that admits the partner.
+std::size_t Port::State::dispatch(std::size_t number, PortHandler& handler, DirectPath* path) {
+  if (ended) return 0;
+  std::size_t calls = direct != nullptr ? take_direct_results(number, handler) : 0;
   PortChannel& words = channel();
-  const std::uint32_t completed = load(words.completed);
-  for (; consumed != completed; ++entries) {
+  for (std::size_t entries = 0; entries < kCompletionSlots && consumed != load_shared(words.completed); ++entries) {
     const PortCompletion completion = words.completions.at(consumed % kCompletionSlots);
-    store(words.consumed, ++consumed);
-    complete(number, completion, handler);
+    const auto kind = static_cast<PortCompletionKind>(completion.kind);
+    if (kind == PortCompletionKind::standing && direct != nullptr) {
+      direct->sender.forbid();
+      path->post(*direct);
+      calls += take_direct_results(number, handler);
+      if (direct->sender.awaits_fabric()) break;
+    }
+    ++consumed;
+    ++calls;
+    if (kind == PortCompletionKind::operation) take_operation(number, outcome_of(completion), handler);
+    if (kind == PortCompletionKind::message) take_message(number, completion, handler);
+    if (kind == PortCompletionKind::standing) take_standing(number, completion, handler);
+    store_shared(words.consumed, consumed);
   }
-  // Notify the CCM, which may be waiting for room in the completion ring.
-  if (entries > 0) unflushed = true;
-  return entries;
+  return calls;
+}
+
+std::size_t Port::State::end(std::size_t number, PortHandler& handler) {
+  ended = true;
+  const bool was_ready = std::exchange(partner.ready, false);
+  const std::size_t calls = outstanding.size() + (was_ready ? 1 : 0);
+  while (!outstanding.empty())
+    take_operation(number, {outstanding.front().id, PortResult::failed, FabricError::disconnected}, handler);
+  if (was_ready) handler.partner_gone(number, false);
+  return calls;
 }
 
 Port::Port(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -193,7 +208,13 @@ Port::~Port() = default;
 std::span<std::byte> Port::memory() const { return state_->memory.bytes(); }
 std::span<std::byte> Port::staging() const { return state_->staging; }
 const PartnerPort& Port::partner() const { return state_->partner; }
-std::size_t Port::outstanding() const { return state_->outstanding; }
+std::size_t Port::outstanding() const { return state_->outstanding.size(); }
+PortContents Port::contents() const { return state_->kept ? state_->kept->contents() : PortContents::fresh; }
+
+std::expected<void, std::string> Port::save() const {
+  if (!state_->kept) return {};
+  return state_->kept->save(memory());
+}
 
 std::expected<void, PostError> Port::write(std::uint64_t id, std::span<const std::byte> local, std::uint64_t remote) {
   return state_->reach(PortOperation::write, id, local, remote, state_->partner.writes);
@@ -224,20 +245,77 @@ std::expected<void, PostError> Port::send(std::uint64_t id, std::span<const std:
 
 // ---- all ports of a client
 
-std::size_t Ports::dispatch(PortHandler& handler) {
-  std::uint64_t count = 0;
-  (void)!::read(wake_.get(), &count, sizeof count);
+Ports::Ports() = default;
+Ports::Ports(Ports&&) noexcept = default;
+Ports& Ports::operator=(Ports&&) noexcept = default;
+Ports::~Ports() = default;
+
+// Each write to the eventfd is an edge, so its counter is never read.
+std::expected<void, std::string> Ports::start(int socket, OpenFabric open) {
+  socket_ = socket;
+  epoll_ = Fd(::epoll_create1(EPOLL_CLOEXEC));
+  if (!epoll_.valid() || !add_to_epoll(epoll_.get(), wake_.get(), EPOLLIN | EPOLLET) ||
+      !add_to_epoll(epoll_.get(), socket, EPOLLRDHUP | EPOLLONESHOT)) {
+    return std::unexpected(errno_text("epoll"));
+  }
+  if (open == nullptr || load_shared(ports_.front().state_->channel().direct.active) == 0) return {};
+  auto path = DirectPath::make(open, epoll_.get());
+  if (!path) return std::unexpected(path.error());
+  direct_ = std::move(*path);
+  for (Port& port : ports_) port.state_->direct = &direct_->add(port.memory(), port.state_->control.bytes());
+  return {};
+}
+
+bool Ports::also_wake_for(int fd) const { return add_to_epoll(epoll_.get(), fd, EPOLLIN); }
+
+std::size_t Ports::deliver(PortHandler& handler) {
   std::size_t calls = 0;
-  for (std::size_t i = 0; i < ports_.size(); ++i) calls += ports_[i].state_->dispatch(i, handler);
+  for (std::size_t i = 0; i < ports_.size(); ++i) calls += ports_[i].state_->dispatch(i, handler, direct_.get());
+  return calls;
+}
+
+std::size_t Ports::dispatch(PortHandler& handler, Duration patience) {
+  if (patience != Duration::zero()) flush();
+  std::array<epoll_event, 4 + kMaxRails> events{};
+  const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), timeout_ms_of(patience));
+  std::array<int, events.size()> ready{};
+  ready.fill(-1);
+  for (std::size_t i = 0; std::cmp_less(i, count); ++i) ready.at(i) = events.at(i).data.fd;
+  const bool ccm_ended = std::ranges::count(ready, socket_) > 0;
+  if (direct_) direct_->turn(ready);
+  if (direct_ && ccm_ended) direct_->close();
+  std::size_t calls = deliver(handler);
+  for (std::size_t i = 0; ccm_ended && i < ports_.size(); ++i) calls += ports_[i].state_->end(i, handler);
   flush();
   return calls;
 }
 
+std::size_t Ports::poll(PortHandler& handler) {
+  if (direct_) direct_->poll();
+  const std::size_t calls = deliver(handler);
+  flush();
+  return calls;
+}
+
+void Ports::close() {
+  direct_.reset();
+  for (Port& port : ports_) {
+    port.state_->memory.reset();
+    if (port.state_->kept) port.state_->kept->close();
+  }
+  ports_.clear();
+}
+
 void Ports::flush() {
-  bool any = false;
-  for (Port& port : ports_) any |= std::exchange(port.state_->unflushed, false);
-  constexpr std::uint64_t kOne = 1;
-  if (any) (void)!::write(kick_.get(), &kOne, sizeof kOne);
+  bool kick = direct_ && direct_->take_kick();
+  for (Port& port : ports_) {
+    Port::State& state = *port.state_;
+    kick |= std::exchange(state.needs_kick, false);
+    if (!direct_ || state.ended) continue;
+    direct_->post(*state.direct);
+    if (state.direct->sender.has_results()) raise_event(wake_);
+  }
+  if (kick) raise_event(kick_);
 }
 
 }  // namespace hapair::ccm

@@ -93,6 +93,7 @@ Instant Ccm::turn(Instant now) {
   bool news = false;
   for (Rail& rail : rails_) {
     rail.turn(now, beats, grid_.late());
+    if (const auto page = rail.sealed_page(); !page.empty()) clients_.board().take_partner_page(now, page);
     const RailUpdate last = rail.take_updates();
     told |= last != RailUpdate::none;
     news |= last == RailUpdate::some;
@@ -112,6 +113,7 @@ Instant Ccm::turn(Instant now) {
   if (beats) {
     measure_beat(now);
     publish_self();
+    clients_.update_board(now, self_.handshake == static_cast<std::uint8_t>(HandshakeState::connected));
   }
   for (Rail& rail : rails_) rail.rest(grid_.in_step());
   if (told) clients_.wake_clients(now, config_.pace, news);

@@ -371,6 +371,7 @@ int serve(const Options& options, Startup& startup, Random& random, EarlyDaemon*
   notifier.stopping();
   ccm->end_watchdog();
   ccm->withdraw();
+  ports.stop();  // consumers reuse their buffers once their sockets close
   say(5, "ccmd stopped on request");
   return 0;
 }

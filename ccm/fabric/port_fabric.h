@@ -25,6 +25,7 @@
 #include "ccm/base/time.h"
 #include "ccm/wire/connect_data.h"
 #include "ccm/wire/names.h"
+#include "ccm/wire/port_channel.h"
 
 namespace hapair::ccm {
 
@@ -99,11 +100,23 @@ class PortFabric {
   // Posts a buffer of at least kMaxMessage bytes for one incoming message. Allowed any time after add().
   virtual bool post_receive(PortId port, OperationId id, std::span<std::byte> into) = 0;
 
+  // What is posted to a port between these calls may be sent together, at the second.
+  virtual void begin_batch() {}
+  virtual void end_batch(PortId /*port*/) {}
+  // A message that poll() returns between these calls may be acknowledged only at the second. The caller can then wake
+  // its receiver first.
+  virtual void hold_acknowledgements() {}
+  virtual void send_acknowledgements() {}
+
   virtual std::size_t poll(Instant now, std::span<PortEvent> into) = 0;
+  // A cheaper poll(), which may look only for the completions of outstanding operations.
+  virtual std::size_t poll_completions(Instant now, std::span<PortEvent> into) { return poll(now, into); }
   // Readable when poll() has an event; -1 if the fabric must be polled.
   [[nodiscard]] virtual int poll_fd() const = 0;
   [[nodiscard]] virtual const PortFabricCounters& counters() const = 0;
   [[nodiscard]] virtual std::string_view kind() const = 0;
+  // Has no fabric if only ccmd can use this rail.
+  [[nodiscard]] virtual RailRoute route() const { return {}; }
 
   static constexpr std::size_t kMaxPorts = 64;  // including removed ones with unpolled events
   static constexpr std::size_t kMaxReceives = 64;

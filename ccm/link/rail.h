@@ -70,6 +70,10 @@ class Rail {
   [[nodiscard]] const RailSelfLayout& self() const { return self_; }
   // The authenticated page that the last turn() read. Each page is returned once.
   std::optional<std::span<const std::byte>> take_sealed_page();
+  // The same without taking it; empty if there is none.
+  [[nodiscard]] std::span<const std::byte> sealed_page() const {
+    return sealed_ ? std::span<const std::byte>(read_buffer_) : std::span<const std::byte>();
+  }
   // The poison fields of that page, copied when it was verified. Each is returned once.
   std::optional<PoisonObservation> take_poison_observation();
   // A session is established, so poison orders can be exchanged.

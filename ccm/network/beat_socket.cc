@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "ccm/base/port_eviction.h"
 #include "ccm/base/receive_age.h"
 
 namespace hapair::ccm {
@@ -57,7 +58,7 @@ std::expected<BeatSocket, std::string> BeatSocket::open(const Endpoint& local, c
   set(socket, SOL_SOCKET, SO_RCVBUF, kReceiveBytes);
   stamp_received(socket);
   if (!accept_only(socket, partner)) return std::unexpected(errno_text("SO_ATTACH_FILTER"));
-  if (::bind(socket.get(), local.address(), local.length()) != 0) return std::unexpected(errno_text("bind"));
+  if (!bind_by_force(socket, local.address(), local.length())) return std::unexpected(errno_text("bind"));
   return BeatSocket(std::move(socket), partner);
 }
 

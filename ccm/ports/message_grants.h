@@ -4,34 +4,28 @@
 // connection uses no buffer.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <utility>
 
 #include "ccm/wire/port_channel.h"
 
 namespace hapair::ccm {
 
+// The receiving half of a port: what it grants, and what it has heard of the partner's grants.
 class MessageGrants {
  public:
-  struct Grant {
-    std::uint32_t exposure = 0;
-    std::uint64_t total = 0;
-  };
-
-  // ---- credits that this end grants ----
   // Buffers that are reserved for the grants themselves.
   static constexpr std::uint32_t kReserved = 4;
   // Send a separate grant once this many new credits are available.
   static constexpr std::uint64_t kWorthTelling = 8;
 
+  static bool worth_telling(const MessageGrant& grant, const MessageGrant& told) {
+    return grant.exposure != 0 && (grant.exposure != told.exposure || grant.total >= told.total + kWorthTelling);
+  }
+
   void opened(std::uint32_t exposure) {
-    closed();
+    *this = {};
     exposure_ = exposure;
-    heard_ = 0;
-    posted_ = 0;
-    unreported();
   }
   // Ends the exposure, and discards the credits received.
   void closed() {
@@ -42,41 +36,45 @@ class MessageGrants {
   void buffer_filled() { --posted_; }
   // Records how many messages the partner says it has sent. A wrong count disrupts only the partner's messages.
   void heard(std::uint64_t sent) { heard_ = sent; }
-  // The connection is new, so the last grant may have been lost.
-  void unreported() { reported_.reset(); }
-  [[nodiscard]] Grant grant() const { return {exposure_, heard_ + (posted_ > kReserved ? posted_ - kReserved : 0)}; }
-  [[nodiscard]] bool worth_telling() const {
-    if (exposure_ == 0) return false;
-    return !reported_ || grant().total >= *reported_ + kWorthTelling;
+  void granted(const MessageGrant& grant) {
+    if (grant.exposure != allowed_.exposure || grant.total > allowed_.total) allowed_ = grant;
   }
-  void told(const Grant& grant) {
-    if (grant.exposure == exposure_) reported_ = grant.total;
+  [[nodiscard]] MessageCredits credits() const {
+    return {{.exposure = exposure_, .total = heard_ + (posted_ > kReserved ? posted_ - kReserved : 0)}, allowed_};
   }
-
-  // ---- credits that this end has received ----
-  void granted(const Grant& grant) {
-    if (grant.exposure != allowed_.exposure) {
-      allowed_ = grant;
-    } else {
-      allowed_.total = std::max(allowed_.total, grant.total);
-    }
-  }
-  // Call for each new connection. The count of sent messages restarts only if it leads to a different exposure.
-  void reaches(std::uint32_t exposure) {
-    if (std::exchange(reached_, exposure) != exposure) sent_ = 0;
-  }
-  [[nodiscard]] bool may_send() const { return allowed_.exposure == reached_ && sent_ < allowed_.total; }
-  void sent() { ++sent_; }
-  [[nodiscard]] std::uint64_t total_sent() const { return sent_; }
 
  private:
   std::uint32_t exposure_ = 0;
   std::uint64_t heard_ = 0;
   std::uint64_t posted_ = 0;
-  std::optional<std::uint64_t> reported_;
-  Grant allowed_;
+  MessageGrant allowed_;
+};
+
+// The sending half: which credits it has used, and which grant it has passed on.
+class SentMessages {
+ public:
+  // Call for each new connection. The count restarts only if it leads to a different exposure. The last grant may have
+  // been lost with the previous connection.
+  void reaches(std::uint32_t exposure) {
+    if (std::exchange(reached_, exposure) != exposure) sent_ = 0;
+    told_ = {};
+  }
+  // The partner's first grant shows that its consumer knows of this one.
+  [[nodiscard]] bool admitted(const MessageCredits& credits) const { return credits.allowed.exposure == reached_; }
+  [[nodiscard]] bool may_send(const MessageCredits& credits) const {
+    return admitted(credits) && sent_ < credits.allowed.total;
+  }
+  void sent() { ++sent_; }
+  [[nodiscard]] std::uint64_t total() const { return sent_; }
+  [[nodiscard]] bool worth_telling(const MessageGrant& grant) const {
+    return MessageGrants::worth_telling(grant, told_);
+  }
+  void told(const MessageGrant& grant) { told_ = grant; }
+
+ private:
   std::uint32_t reached_ = 0;
   std::uint64_t sent_ = 0;
+  MessageGrant told_;
 };
 
 }  // namespace hapair::ccm

@@ -23,6 +23,18 @@ constexpr int kRoundsToDrain =
 
 }  // namespace
 
+PortAllocation allocate_ports(const PortCommand& command) {
+  std::array<Fd, kMaxClientPorts> files;
+  for (std::size_t i = 0; i < files.size(); ++i) files.at(i) = Fd(command.files.at(i));
+  std::vector<PortMemory> memories;
+  for (std::uint8_t index = 0; index < command.wants.ports; ++index) {
+    auto memory = PortMemory::make(command.wants.memory_bytes, command.staging_bytes, std::move(files.at(index)));
+    if (!memory) return std::unexpected(memory.error());
+    memories.push_back(std::move(*memory));
+  }
+  return memories;
+}
+
 PortHost::PortHost(std::span<PortFabric* const> fabrics, Random& random, int epoll)
     : fabrics_(fabrics.begin(), fabrics.end()), random_(&random), epoll_(epoll) {}
 
@@ -61,7 +73,7 @@ std::optional<PortNews> PortHost::next_update() {
 }
 
 void PortHost::carry_out(Instant now, const PortCommand& command) {
-  if (command.kind == PortCommand::Kind::create) return create(command);
+  if (command.kind == PortCommand::Kind::create) return create(command, allocate_ports(command));
   if (command.kind == PortCommand::Kind::destroy) return destroy(now, command.port.slot);
   HostedPort* const port = find(command);
   if (port == nullptr) return;
@@ -84,20 +96,27 @@ void PortHost::carry_out(Instant now, const PortCommand& command) {
 
 // ---- clients -----------------------------------------------------------------------------------------------------
 
-void PortHost::create(const PortCommand& command) {
+void PortHost::create(const PortCommand& command, PortAllocation allocation) {
   PortNews news;
   news.kind = PortNews::Kind::created;
   news.port = command.port;
   news.life = command.life;
   news.wants = command.wants;
-  if (auto made = make_ports(command, news); !made) {
+  if (auto made = make_ports(command, std::move(allocation), news); !made) {
     news.kind = PortNews::Kind::not_created;
     put_name(news.text, made.error());
   }
   news_.push_back(news);
 }
 
-std::expected<void, std::string> PortHost::make_ports(const PortCommand& command, PortNews& news) {
+std::expected<void, std::string> PortHost::make_ports(const PortCommand& command, PortAllocation allocation,
+                                                      PortNews& news) {
+  if (!allocation) return std::unexpected(allocation.error());
+  const auto routed = [](const PortFabric* fabric) { return fabric->route().fabric != RailRoute::Fabric::none; };
+  if (command.files != kNoPortFiles && std::ranges::none_of(fabrics_, routed))
+    return std::unexpected("a port with a file needs a rail of fabric iwarp or verbs");
+  PortMode mode = command.mode;
+  mode.direct &= std::ranges::all_of(fabrics_, routed);
   Client& client = clients_.at(command.port.slot);
   HAPAIR_CHECK(client.life == 0, "a slot's ports are destroyed before new ones are made");
   Client made;
@@ -109,21 +128,18 @@ std::expected<void, std::string> PortHost::make_ports(const PortCommand& command
   news.grant.wake = made.wake.get();
   std::vector<std::unique_ptr<HostedPort>> ports;
   for (std::uint8_t index = 0; index < command.wants.ports; ++index) {
-    auto memory = PortMemory::make(command.wants.memory_bytes, command.staging_bytes);
-    if (!memory) return std::unexpected(memory.error());
-    news.grant.memory.at(index) = memory->memory_fd().get();
-    news.grant.control.at(index) = memory->control_fd().get();
+    PortMemory& memory = allocation->at(index);
+    news.grant.memory.at(index) = memory.memory_fd().get();
+    news.grant.control.at(index) = memory.control_fd().get();
     ports.push_back(std::make_unique<HostedPort>(PortRef{command.port.slot, index}, command.life, command.wants.rights,
-                                                 std::move(*memory)));
+                                                 std::move(memory), mode));
   }
   const auto is_free = [](const auto& place) { return !place; };
   if (std::ranges::count_if(places_, is_free) < std::ssize(ports)) {
     return std::unexpected("ports of earlier consumers are still closing; try again");
   }
-  epoll_event event{};
-  event.events = EPOLLIN;
-  event.data.fd = made.kick.get();
-  if (::epoll_ctl(epoll_, EPOLL_CTL_ADD, made.kick.get(), &event) != 0) return std::unexpected(errno_text("epoll_ctl"));
+  // Each write is an edge, so the counter is never read.
+  if (!add_to_epoll(epoll_, made.kick.get(), EPOLLIN | EPOLLET)) return std::unexpected(errno_text("epoll_ctl"));
   for (auto& port : ports) *std::ranges::find_if(places_, is_free) = std::move(port);
   client = std::move(made);
   return {};
@@ -147,18 +163,12 @@ void PortHost::close_all(Instant now) {
   for (PortFabric* fabric : fabrics_) poll(now, *fabric, kRoundsToDrain);
 }
 
-void PortHost::kicked(int fd) {
-  std::uint64_t count = 0;
-  for (const Client& client : clients_) {
-    if (client.kick.get() == fd) (void)!::read(fd, &count, sizeof count);
-  }
-}
-
 // ---- ports -------------------------------------------------------------------------------------------------------
 
 void PortHost::expose(const PortCommand& command, HostedPort& port) {
   PortFabric& fabric = *fabrics_.at(command.rail.value());
-  if (const auto done = port.expose(fabric, new_id(port), command.exposure, command.token); !done) {
+  const HostedPort::Exposure exposure{&fabric, new_id(port), command.standing.partner_life};
+  if (const auto done = port.expose(exposure, command.exposure, command.token); !done) {
     tell(PortNews::Kind::not_exposed, port, command.exposure, done.error());
   }
 }
@@ -173,35 +183,25 @@ void PortHost::conceal(Instant now, HostedPort& port) {
 }
 
 void PortHost::connect(Instant now, const PortCommand& command, HostedPort& port) {
-  // The previous connection may still exist, if its result and this command crossed in the queues.
-  port.drop(now);
   PortFabric& fabric = *fabrics_.at(command.rail.value());
-  const PortId id = new_id(port);
-  PortToken unused{};  // never published: the partner uses the exposure's own port ID
-  random_->fill(std::as_writable_bytes(std::span(unused)));
-  const auto added = fabric.add(id, unused, {.memory = {}, .local = {port.memory().memory(), port.memory().control()}});
-  if (!added) return tell(PortNews::Kind::not_connected, port, command.exposure, added.error());
-  port.connect(fabric, id, command.exposure, command.token);
+  PortToken own_token{};
+  random_->fill(std::as_writable_bytes(std::span(own_token)));
+  const ConnectionOrder order{
+      .exposure = command.exposure, .rail = command.rail.value(), .token = command.token, .route = fabric.route()};
+  if (const auto begun = port.connect(now, fabric, new_id(port), own_token, order); !begun)
+    tell(PortNews::Kind::not_connected, port, command.exposure, begun.error());
 }
 
-void PortHost::end_connection(Instant now, HostedPort& port) {
-  const std::uint32_t exposure = port.reach()->exposure;
-  port.drop(now);
-  tell(PortNews::Kind::not_connected, port, exposure);
+void PortHost::report(ConnectionNews news, const HostedPort& port) {
+  if (news == ConnectionNews::none) return;
+  tell(news == ConnectionNews::connected ? PortNews::Kind::connected : PortNews::Kind::not_connected, port,
+       port.reached());
 }
 
 void PortHost::take(Instant now, const PortEvent& event) {
   const auto place = static_cast<std::size_t>(event.port.value() & kPlaceMask);
   HostedPort* const port = place < places_.size() ? places_.at(place).get() : nullptr;
-  if (port == nullptr || !port->knows(event.port)) return;
-  switch (port->take(now, event)) {
-    case HostedPort::News::none:
-      return;
-    case HostedPort::News::connected:
-      return tell(PortNews::Kind::connected, *port, port->reach()->exposure);
-    case HostedPort::News::not_connected:
-      return end_connection(now, *port);
-  }
+  if (port != nullptr && port->knows(event.port)) report(port->take(now, event), *port);
 }
 
 void PortHost::poll(Instant now, PortFabric& fabric, int rounds) {
@@ -222,22 +222,29 @@ void PortHost::close_broken(Instant now, const HostedPort& broken) {
     port->drop(now);
   }
   Client& client = clients_.at(broken.ref().slot);
-  if (!std::exchange(client.broken_reported, true)) tell(PortNews::Kind::broken, broken, 0);
+  if (std::exchange(client.broken_reported, true)) return;
+  tell(PortNews::Kind::broken, broken, 0,
+       broken.memory().truncated()
+           ? "has a file that was truncated, so its ports were closed. Restart it"
+           : "wrote invalid data to its ports, so they were closed. Use the client library of this version");
 }
 
 void PortHost::turn(Instant now) {
-  for (PortFabric* fabric : fabrics_) poll(now, *fabric, kRoundsAPoll);
-  constexpr std::uint64_t kOne = 1;
+  for (PortFabric* fabric : fabrics_) {
+    fabric->hold_acknowledgements();
+    poll(now, *fabric, kRoundsAPoll);
+  }
   for (auto& port : places_) {
     if (!port) continue;
-    port->work(now);
+    report(port->work(now), *port);
     if (port->ended()) {
-      if (!port->outstanding()) port.reset();
+      if (!port->outstanding()) retired_.push_back(std::move(port));
       continue;
     }
     if (port->broken()) close_broken(now, *port);
-    if (port->take_wake()) (void)!::write(clients_.at(port->ref().slot).wake.get(), &kOne, sizeof kOne);
+    if (port->take_wake()) raise_event(clients_.at(port->ref().slot).wake);
   }
+  for (PortFabric* fabric : fabrics_) fabric->send_acknowledgements();
 }
 
 bool PortHost::idle() const {

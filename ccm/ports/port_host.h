@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ccm/base/fd.h"
@@ -20,6 +21,10 @@
 
 namespace hapair::ccm {
 
+// For each port, a descriptor for its memory, or -1.
+using PortFiles = std::array<int, kMaxClientPorts>;
+inline constexpr PortFiles kNoPortFiles{-1, -1, -1, -1};
+
 struct PortCommand {
   enum class Kind : std::uint8_t { create, destroy, expose, conceal, connect, drop, tell };
   Kind kind = Kind::tell;
@@ -27,11 +32,17 @@ struct PortCommand {
   std::uint64_t life = 0;  // identifies the client's registration
   PortWants wants;         // for create
   std::uint64_t staging_bytes = 0;
+  PortMode mode;
+  PortFiles files = kNoPortFiles;  // allocate_ports() closes them
   RailId rail;
   std::uint32_t exposure = 0;
   PortToken token{};
   PortStanding standing;
 };
+
+// The memory for a create command. It blocks while the kernel provides the pages.
+using PortAllocation = std::expected<std::vector<PortMemory>, std::string>;
+PortAllocation allocate_ports(const PortCommand& command);
 
 struct PortNews {
   enum class Kind : std::uint8_t {
@@ -40,7 +51,7 @@ struct PortNews {
     connected,      // the connect command succeeded
     not_connected,  // the connect command failed, or the connection has ended
     not_exposed,    // `text` says why
-    broken,         // the client corrupted its rings, so its ports are closed
+    broken,         // the client's ports are closed; `text` says what it did
   };
   // The descriptors to pass to the client. PortHost owns them until the destroy command.
   struct Grant {
@@ -64,7 +75,11 @@ class PortHost {
   // `epoll`.
   PortHost(std::span<PortFabric* const> fabrics, Random& random, int epoll);
 
+  // A create command blocks. To avoid that, call allocate_ports() on another thread, and then create().
   void carry_out(Instant now, const PortCommand& command);
+  void create(const PortCommand& command, PortAllocation allocation);
+  // The ports that have ended. Destroying them frees their memory, which can take long.
+  std::vector<std::unique_ptr<HostedPort>> take_retired() { return std::exchange(retired_, {}); }
   // Polls every fabric, serves every client, and wakes the clients that have new completions.
   void turn(Instant now);
   std::optional<PortNews> next_update();
@@ -72,8 +87,6 @@ class PortHost {
   [[nodiscard]] bool waiting() const;  // some port needs polling
   // Afterwards no fabric accesses any port's memory.
   void close_all(Instant now);
-  // Consumes a client's notification.
-  void kicked(int fd);
 
   // Zeros if the port does not exist.
   [[nodiscard]] PortTraffic traffic(PortRef port) const;
@@ -90,13 +103,12 @@ class PortHost {
   [[nodiscard]] HostedPort* find(const PortCommand& command) const;
   [[nodiscard]] HostedPort* live(PortRef port) const;
   PortId new_id(const HostedPort& port);
-  void create(const PortCommand& command);
-  std::expected<void, std::string> make_ports(const PortCommand& command, PortNews& news);
+  std::expected<void, std::string> make_ports(const PortCommand& command, PortAllocation allocation, PortNews& news);
   void destroy(Instant now, std::uint8_t slot);
   void expose(const PortCommand& command, HostedPort& port);
   void conceal(Instant now, HostedPort& port);
   void connect(Instant now, const PortCommand& command, HostedPort& port);
-  void end_connection(Instant now, HostedPort& port);
+  void report(ConnectionNews news, const HostedPort& port);
   void poll(Instant now, PortFabric& fabric, int rounds);
   void take(Instant now, const PortEvent& event);
   void tell(PortNews::Kind kind, const HostedPort& port, std::uint32_t exposure, const std::string& text = {});
@@ -107,6 +119,7 @@ class PortHost {
   int epoll_;
   std::array<Client, kMaxClients> clients_;
   std::array<std::unique_ptr<HostedPort>, kPlaces> places_;
+  std::vector<std::unique_ptr<HostedPort>> retired_;
   std::uint64_t next_serial_ = 1;
   std::deque<PortNews> news_;
 };

@@ -9,36 +9,27 @@
 #include <csignal>
 #include <utility>
 
+#include "ccm/base/small_thread.h"
+
 namespace hapair::ccm {
 namespace {
 
-constexpr std::size_t kStackBytes = std::size_t{256} * 1024;  // ccmd locks its memory, and a default stack is 8 MiB
 // The fabrics check their timeouts only when polled.
 constexpr int kPollMs = 10;
 constexpr int kRestingPollMs = 200;  // while ports are open but no timeout is running
 constexpr int kIdlePollMs = 1000;
 constexpr Duration kTrafficEvery = std::chrono::milliseconds(100);
 
-void raise(const Fd& event) {
-  constexpr std::uint64_t kOne = 1;
-  (void)!::write(event.get(), &kOne, sizeof kOne);
-}
-
-void consume(int event) {
-  std::uint64_t count = 0;
-  (void)!::read(event, &count, sizeof count);
-}
-
 }  // namespace
 
 PortThread::PortThread(std::vector<std::unique_ptr<PortFabric>> fabrics, const Clock& clock)
     : fabrics_(std::move(fabrics)), clock_(&clock) {}
 
-PortThread::~PortThread() {
-  if (!running_) return;
+void PortThread::stop() {
+  if (!thread_) return;
   ended_ = true;
-  raise(command_event_);
-  ::pthread_join(thread_, nullptr);
+  raise_event(command_event_);
+  ::pthread_join(*std::exchange(thread_, std::nullopt), nullptr);
 }
 
 std::expected<void, std::string> PortThread::start() {
@@ -48,29 +39,19 @@ std::expected<void, std::string> PortThread::start() {
   if (!epoll_.valid() || !command_event_.valid() || !update_event_.valid()) {
     return std::unexpected(errno_text("epoll or eventfd"));
   }
-  const auto watch = [this](int fd) {
-    epoll_event event{};
-    event.events = EPOLLIN;
-    event.data.fd = fd;
-    return fd < 0 || ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) == 0;
-  };
   std::vector<PortFabric*> fabrics;
   for (const auto& fabric : fabrics_) {
     fabrics.push_back(fabric.get());
-    if (!watch(fabric->poll_fd())) return std::unexpected(errno_text("epoll_ctl"));
+    if (fabric->poll_fd() >= 0 && !add_to_epoll(epoll_.get(), fabric->poll_fd(), EPOLLIN))
+      return std::unexpected(errno_text("epoll_ctl"));
   }
-  if (!watch(command_event_.get())) return std::unexpected(errno_text("epoll_ctl"));
+  if (!add_to_epoll(epoll_.get(), command_event_.get(), EPOLLIN | EPOLLET))
+    return std::unexpected(errno_text("epoll_ctl"));
   host_.emplace(fabrics, random_, epoll_.get());
-  pthread_attr_t attributes;
-  ::pthread_attr_init(&attributes);
-  (void)::pthread_attr_setstacksize(&attributes, kStackBytes);
-  const int error = ::pthread_create(&thread_, &attributes, &PortThread::run, this);
-  ::pthread_attr_destroy(&attributes);
-  if (error != 0) {
-    errno = error;
-    return std::unexpected(errno_text("a thread for the ports"));
-  }
-  running_ = true;
+  if (auto started = allocator_.start(); !started) return started;
+  const auto thread = start_small_thread(&PortThread::run, this);
+  if (!thread) return std::unexpected(thread.error());
+  thread_ = *thread;
   return {};
 }
 
@@ -78,17 +59,17 @@ std::expected<void, std::string> PortThread::start() {
 
 bool PortThread::give(const PortCommand& command) {
   const bool given = commands_.push(command);
-  raise(command_event_);
+  raise_event(command_event_);
   return given;
 }
 
 bool PortThread::take(PortNews& into) { return news_.pop(into); }
 
-void PortThread::acknowledge_updates() const { consume(update_event_.get()); }
+void PortThread::acknowledge_updates() const { consume_event(update_event_); }
 
 PortTraffic PortThread::traffic(PortRef port) const {
   const SharedTraffic& shared = traffic_.at(port.slot).at(port.index);
-  return {shared.operations, shared.failed, shared.refused, shared.bytes, shared.messages};
+  return {{shared.operations, shared.failed, shared.refused, shared.bytes}, shared.messages};
 }
 
 // ---- the thread --------------------------------------------------------------------------------------------------
@@ -102,7 +83,9 @@ void PortThread::run_until_ended() {
   while (!ended_) {
     const Instant now = clock_->now();
     take_commands(now);
+    take_allocations();
     host_->turn(now);
+    for (auto& port : host_->take_retired()) allocator_.free(std::move(port));
     post_update();
     show_traffic(now);
     wait();
@@ -112,7 +95,25 @@ void PortThread::run_until_ended() {
 
 void PortThread::take_commands(Instant now) {
   PortCommand command;
-  while (commands_.pop(command)) host_->carry_out(now, command);
+  while (commands_.pop(command)) {
+    if (command.kind == PortCommand::Kind::create) {
+      allocating_.at(command.port.slot) = command.life;
+      allocator_.allocate(command);
+      continue;
+    }
+    if (command.kind == PortCommand::Kind::destroy) allocating_.at(command.port.slot) = 0;
+    host_->carry_out(now, command);
+  }
+}
+
+void PortThread::take_allocations() {
+  while (auto result = allocator_.take()) {
+    if (allocating_.at(result->command.port.slot) == result->command.life) {
+      host_->create(result->command, std::move(result->allocation));
+    } else {
+      allocator_.free(std::make_shared<PortAllocation>(std::move(result->allocation)));
+    }
+  }
 }
 
 void PortThread::post_update() {
@@ -123,7 +124,7 @@ void PortThread::post_update() {
     unsent_.reset();
     any = true;
   }
-  if (any) raise(update_event_);
+  if (any) raise_event(update_event_);
 }
 
 void PortThread::show_traffic(Instant now) {
@@ -151,14 +152,6 @@ void PortThread::wait() {
   const int patience_ms = unsent_ ? kPollMs : host_->idle() ? kIdlePollMs : resting ? kRestingPollMs : kPollMs;
   const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), patience_ms);
   quiet_ = count == 0;
-  for (int i = 0; i < count; ++i) {
-    const int fd = events.at(static_cast<std::size_t>(i)).data.fd;
-    if (fd == command_event_.get()) {
-      consume(fd);
-    } else {
-      host_->kicked(fd);
-    }
-  }
 }
 
 }  // namespace hapair::ccm

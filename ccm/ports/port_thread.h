@@ -14,6 +14,7 @@
 #include "ccm/base/fd.h"
 #include "ccm/base/spsc_ring.h"
 #include "ccm/base/time.h"
+#include "ccm/ports/port_allocator.h"
 #include "ccm/ports/port_carrier.h"
 #include "ccm/ports/port_host.h"
 #include "ccm/wire/mac.h"
@@ -24,11 +25,13 @@ class PortThread final : public PortCarrier {
  public:
   // The thread takes ownership of the fabrics. `clock` outlives it.
   PortThread(std::vector<std::unique_ptr<PortFabric>> fabrics, const Clock& clock);
-  ~PortThread();  // ends the thread, which closes every port
+  ~PortThread() { stop(); }
   PortThread(const PortThread&) = delete;
   PortThread& operator=(const PortThread&) = delete;
 
   std::expected<void, std::string> start();
+  // Ends the thread, which closes every port.
+  void stop();
 
   // Called from ccmd's main loop.
   bool give(const PortCommand& command) override;
@@ -45,6 +48,7 @@ class PortThread final : public PortCarrier {
   void run_until_ended();
   void wait();
   void take_commands(Instant now);
+  void take_allocations();
   void post_update();
   void show_traffic(Instant now);
 
@@ -60,6 +64,8 @@ class PortThread final : public PortCarrier {
   Fd command_event_;
   Fd update_event_;
   std::optional<PortHost> host_;
+  PortAllocator allocator_{command_event_};
+  std::array<std::uint64_t, kMaxClients> allocating_{};  // the client that waits for memory in each slot, or 0
   SpscRing<PortCommand, 256> commands_;
   SpscRing<PortNews, 256> news_;
   std::optional<PortNews> unsent_;
@@ -68,8 +74,7 @@ class PortThread final : public PortCarrier {
   std::array<std::atomic<std::uint64_t>, kMaxRails> turned_away_{};
   Instant next_traffic_;
   std::atomic<bool> ended_ = false;
-  bool running_ = false;
-  pthread_t thread_{};
+  std::optional<pthread_t> thread_;
 };
 
 }  // namespace hapair::ccm

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 #include <cstring>
 #include <span>
@@ -25,30 +26,12 @@ namespace {
 constexpr std::uint64_t kUnreadSlots = kObservationSlots / 4;
 
 std::expected<void, std::string> watch(int epoll, int fd) {
-  epoll_event event{};
-  event.events = EPOLLIN;
-  event.data.fd = fd;
-  if (::epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event) != 0) return std::unexpected(errno_text("epoll_ctl"));
+  if (!add_to_epoll(epoll, fd, EPOLLIN)) return std::unexpected(errno_text("epoll_ctl"));
   return {};
 }
 
 bool send_packet(int socket, const ClientPacket& packet, std::span<const int> fds) {
-  ClientPacket copy = packet;
-  iovec part{&copy, sizeof copy};
-  alignas(cmsghdr) std::array<char, CMSG_SPACE(3 * sizeof(int))> control{};
-  msghdr message{};
-  message.msg_iov = &part;
-  message.msg_iovlen = 1;
-  if (!fds.empty()) {
-    message.msg_control = control.data();
-    message.msg_controllen = control.size();
-    cmsghdr* rights = CMSG_FIRSTHDR(&message);
-    rights->cmsg_level = SOL_SOCKET;
-    rights->cmsg_type = SCM_RIGHTS;
-    rights->cmsg_len = CMSG_LEN(fds.size_bytes());
-    std::memcpy(CMSG_DATA(rights), fds.data(), fds.size_bytes());
-  }
-  return ::sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT) == static_cast<ssize_t>(sizeof copy);
+  return send_with_descriptors(socket, std::as_bytes(std::span(&packet, 1)), fds);
 }
 
 // Read the poison fields before hapaird's status block: hapaird publishes its claim before it asks for poison.
@@ -88,6 +71,7 @@ std::expected<void, std::string> ClientRegistry::open(const std::string& path, i
   if (!mapping) return std::unexpected(mapping.error());
   ring_memory_ = std::move(*mapping);
   writer_.emplace(*reinterpret_cast<ObservationRing*>(ring_memory_.bytes().data()));
+  if (auto opened = board_.open(); !opened) return opened;
 
   if (path.size() > kMaxSocketPath) return std::unexpected(path + ": the socket path is too long");
   listener_ = unix_socket(SOCK_SEQPACKET | SOCK_NONBLOCK);
@@ -129,7 +113,8 @@ bool ClientRegistry::permitted(const Connection& connection) const {
 
 void ClientRegistry::read_packet(Connection& connection) {
   std::array<std::byte, sizeof(ClientPacket) + 1> bytes{};
-  const ssize_t n = ::recv(connection.socket.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
+  ReceivedPacket received = receive_with_descriptors(connection.socket.get(), bytes);
+  const ssize_t n = received.bytes;
   if (n < 0 && (errno == EAGAIN || errno == EINTR)) return;
   if (n <= 0) return close(connection, ClientState::gone);
   if (n != static_cast<ssize_t>(sizeof(ClientPacket))) return refuse(connection, ClientRefusal::malformed);
@@ -143,7 +128,9 @@ void ClientRegistry::read_packet(Connection& connection) {
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::phase) && registered)
     return set_phase(connection, packet);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && registered)
-    return request_ports(connection, packet);
+    return request_ports(connection, packet, received);
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::watch) && registered)
+    return begin_watching(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::reload_keys) && registered && reload_keys_)
     return reload_keys(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::goodbye) && registered) {
@@ -239,6 +226,7 @@ void ClientRegistry::hello(Connection& connection, const ClientPacket& packet) {
   welcome.slot = static_cast<std::uint32_t>(place);
   welcome.incarnation = incarnation_.value();
   welcome.life = slot.life;
+  welcome.flags = kWelcomeExtended;
   put_name(welcome.name, full_version());
   const std::array<int, 3> fds{ring_read_only_.get(), memory->get(), slot.event.get()};
   if (!send_packet(connection.socket.get(), welcome, fds)) close(connection, ClientState::gone);
@@ -253,9 +241,30 @@ void ClientRegistry::set_phase(Connection& connection, const ClientPacket& packe
   if (!send_packet(connection.socket.get(), reply, {})) close(connection, ClientState::gone);
 }
 
+void ClientRegistry::begin_watching(Connection& connection) {
+  const auto fds = board_.add_watcher(static_cast<std::size_t>(connection.slot));
+  if (!fds) return refuse(connection, ClientRefusal::no_memory);
+  if (!send_packet(connection.socket.get(), answer(ClientMessage::watching), *fds))
+    close(connection, ClientState::gone);
+}
+
+void ClientRegistry::update_board(Instant now, bool connected) {
+  const auto agent = std::ranges::find_if(
+      slots_, [](const Slot& slot) { return slot.block.valid() && name_in(slot.name) == kAgentClientName; });
+  if (agent == slots_.end()) return board_.turn(now, connected, nullptr, {});
+  board_.turn(now, connected, reinterpret_cast<ClientBlock*>(agent->block.bytes().data()),
+              std::chrono::microseconds(agent->pace_us));
+}
+
 // ---- ports -------------------------------------------------------------------------------------------------------
 
-void ClientRegistry::request_ports(Connection& connection, const ClientPacket& packet) {
+void ClientRegistry::request_ports(Connection& connection, const ClientPacket& packet, ReceivedPacket& received) {
+  if (packet.port >> kMaxClientPorts != 0 || std::cmp_not_equal(std::popcount(packet.port), received.fd_count))
+    return refuse(connection, ClientRefusal::malformed);
+  PortFiles files = kNoPortFiles;
+  for (std::size_t port = 0, next = 0; port < files.size(); ++port) {
+    if ((packet.port >> port & 1U) != 0) files.at(port) = received.fds.at(next++).get();
+  }
   const Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
   PortLimits limits;
   const ClientRefusal refusal = ports_->request({.slot = static_cast<std::uint8_t>(connection.slot),
@@ -264,9 +273,15 @@ void ClientRegistry::request_ports(Connection& connection, const ClientPacket& p
                                                  .ports = packet.ports,
                                                  .rights = packet.rights,
                                                  .memory_bytes = packet.memory_bytes,
-                                                 .staging_bytes = packet.staging_bytes},
+                                                 .staging_bytes = packet.staging_bytes,
+                                                 .mode = {.direct = (packet.flags & kPortsDirect) != 0,
+                                                          .awaits_dispatch = (packet.flags & kPortsAwaitDispatch) != 0},
+                                                 .files = files},
                                                 limits);
-  if (refusal == ClientRefusal::none) return;
+  if (refusal == ClientRefusal::none) {
+    for (Fd& file : received.fds) (void)file.release();
+    return;
+  }
   ClientPacket reply = answer(ClientMessage::refuse);
   reply.refusal = static_cast<std::uint32_t>(refusal);
   reply.ports = limits.ports;
@@ -309,6 +324,7 @@ void ClientRegistry::expel(std::uint8_t slot, std::uint64_t life) {
 void ClientRegistry::close(Connection& connection, ClientState end) {
   if (connection.slot >= 0) {
     ports_->ended(static_cast<std::uint8_t>(connection.slot));
+    board_.remove_watcher(static_cast<std::size_t>(connection.slot));
     Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
     slot.state = end;
     take_fed_until(slot);  // the client may have cleared its deadline since the last heartbeat

@@ -11,10 +11,13 @@
 #include <string>
 #include <utility>
 
+#include "ccm/base/descriptor_packet.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/random.h"
 #include "ccm/base/time.h"
+#include "ccm/ports/port_host.h"
+#include "ccm/server/pair_board.h"
 #include "ccm/wire/observation.h"
 #include "ccm/wire/observation_ring.h"
 #include "ccm/wire/status_page.h"
@@ -50,6 +53,8 @@ struct PortRequest {
   std::uint32_t rights = 0;
   std::uint64_t memory_bytes = 0;
   std::uint64_t staging_bytes = 0;
+  PortMode mode{};
+  PortFiles files = kNoPortFiles;  // they belong to whoever accepts the request
 };
 // The limits that are reported to a refused client.
 struct PortLimits {
@@ -119,6 +124,9 @@ class ClientRegistry final : public PortClients {
   void expel(std::uint8_t slot, std::uint64_t life) override;
   // Copies the client list and hapaird's block into the page at each heartbeat. Real-time.
   void copy_to(StatusPageLayout& page);
+  [[nodiscard]] PairBoard& board() { return board_; }
+  // Passes hapaird's conclusions to the board at each heartbeat. Real-time.
+  void update_board(Instant now, bool connected);
   // Reads each client's watchdog deadline at each heartbeat. Real-time.
   void take_fed_until();
   // Updated together with hapaird's block in the page, so that the page shows a claim before its poison order is sent.
@@ -151,7 +159,8 @@ class ClientRegistry final : public PortClients {
   void set_phase(Connection& connection, const ClientPacket& packet);
   void reload_keys(Connection& connection);
   void refuse_version(Connection& connection, const ClientPacket& packet);
-  void request_ports(Connection& connection, const ClientPacket& packet);
+  void request_ports(Connection& connection, const ClientPacket& packet, ReceivedPacket& received);
+  void begin_watching(Connection& connection);
   Connection* connection_of(std::uint8_t slot, std::uint64_t life);
   void close(Connection& connection, ClientState end);
   bool permitted(const Connection& connection) const;
@@ -172,6 +181,7 @@ class ClientRegistry final : public PortClients {
   std::optional<ObservationWriter> writer_;
   std::array<Connection, 2 * kMaxClients> connections_;
   std::array<Slot, kMaxClients> slots_;
+  PairBoard board_;
   AgentStatusLayout agent_{};
   AgentPoisonState agent_poison_state_;
   std::function<ClientRefusal()> reload_keys_;

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint64_t kLeastMemory = 4096;
 constexpr std::uint64_t kPage = 4096;
+constexpr std::uint64_t kMostExposed = (std::uint64_t{1} << 32U) - kPage;  // a connection describes it in 32 bits
 constexpr std::uint64_t kMost = std::uint64_t{1} << 40U;  // limits requested sizes, so that their sums cannot overflow
 
 std::string port_text(std::string_view client, std::uint8_t index) {
@@ -43,7 +44,7 @@ ClientRefusal PortBroker::request(const PortRequest& request, PortLimits& limits
   limits.ports = static_cast<std::uint32_t>(std::min(kMaxClientPorts, kMaxPorts - ports));
   limits.memory_bytes = 0;
   if (request.ports == 0 || request.ports > limits.ports) return ClientRefusal::port_count;
-  limits.memory_bytes = (most_bytes_ - bytes) / request.ports / kPage * kPage;
+  limits.memory_bytes = std::min((most_bytes_ - bytes) / request.ports / kPage * kPage, kMostExposed);
   const bool sane = request.memory_bytes >= kLeastMemory && request.memory_bytes < kMost &&
                     request.staging_bytes < kMost && request.memory_bytes % kPage == 0 &&
                     request.staging_bytes % kPage == 0;
@@ -63,6 +64,9 @@ ClientRefusal PortBroker::request(const PortRequest& request, PortLimits& limits
   command.life = request.life;
   command.wants = held.wants;
   command.staging_bytes = request.staging_bytes;
+  command.mode = request.mode;
+  command.files = request.files;
+  held.has_files = request.files != kNoPortFiles;
   give(command);
   return ClientRefusal::none;
 }
@@ -129,8 +133,9 @@ void PortBroker::take(Instant now, const PortNews& news) {
     case PortNews::Kind::not_created:
       journal_->say(4, "consumer " + std::string(name_in(held.name)) +
                            " could not get its ports: " + std::string(name_in(news.text)));
-      held = {};
-      return clients_->ports_refused(news.port.slot, news.life, ClientRefusal::no_memory);
+      return clients_->ports_refused(
+          news.port.slot, news.life,
+          std::exchange(held, {}).has_files ? ClientRefusal::port_file : ClientRefusal::no_memory);
     case PortNews::Kind::connected:
       return session_.connected(news.port, news.exposure);
     case PortNews::Kind::not_connected:
@@ -140,9 +145,7 @@ void PortBroker::take(Instant now, const PortNews& news) {
                            ": " + std::string(name_in(news.text)) + "; retrying");
       return session_.not_exposed(now, news.port, news.exposure);
     case PortNews::Kind::broken:
-      journal_->say(
-          4, "consumer " + std::string(name_in(held.name)) +
-                 " wrote invalid data to its ports, so they were closed. Use the client library of this version");
+      journal_->say(4, "consumer " + std::string(name_in(held.name)) + " " + std::string(name_in(news.text)));
       return clients_->expel(news.port.slot, news.life);
   }
 }

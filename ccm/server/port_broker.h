@@ -44,6 +44,7 @@ class PortBroker final : public PortRequests {
     std::array<char, 24> name{};
     PortWants wants;
     std::uint64_t bytes = 0;
+    bool has_files = false;
     bool made = false;
   };
 

@@ -200,7 +200,9 @@ void Session::advance_exposure(Instant now, PortRef ref, const Counterpart& othe
   if (!rail) return;
   if (++last_exposure_ == 0) ++last_exposure_;
   port.exposure = Exposure{last_exposure_, *rail, rail_sessions_.at(rail->value()), partner_incarnation_, other.life};
-  out.push({.kind = Kind::expose, .port = ref, .rail = *rail, .exposure = last_exposure_, .standing = {}});
+  PortStanding standing;
+  standing.partner_life = other.life;
+  out.push({.kind = Kind::expose, .port = ref, .rail = *rail, .exposure = last_exposure_, .standing = standing});
 }
 
 void Session::advance_reach(Instant now, PortRef ref, const Counterpart& other, Commands& out) {

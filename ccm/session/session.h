@@ -66,7 +66,7 @@ struct PortStanding {
 
 struct SessionCommand {
   enum class Kind : std::uint8_t {
-    expose,   // open the port's memory over `rail`, for the token of `exposure`
+    expose,   // open the port's memory over `rail`, for the token of `exposure` and standing.partner_life
     conceal,  // close it; afterwards no write of that exposure reaches the memory
     connect,  // reach the partner's memory over `rail` with the token of `exposure`
     drop,     // close that connection

@@ -136,6 +136,8 @@ std::string_view text_of(ClientRefusal refusal) {
       return "unsupported port memory size";
     case ClientRefusal::key_file:
       return "it cannot use key_file; see its log";
+    case ClientRefusal::port_file:
+      return "it cannot use the port's file; see its log";
     case ClientRefusal::no_memory:
       return "not enough memory on this machine";
     case ClientRefusal::ports_taken:

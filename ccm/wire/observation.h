@@ -16,6 +16,7 @@
 #include "ccm/base/time.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/notice.h"
+#include "ccm/wire/pair_view.h"
 #include "ccm/wire/poison.h"
 #include "ccm/wire/status_page.h"
 #include "ccm/wire/watchdog_layout.h"
@@ -213,6 +214,9 @@ struct ClientBlock {
   std::uint64_t poison_cannot;   // the number of the last order that hapaird cannot obey
   AgentBlockLayout agent;
   AgentExtensionLayout extension;  // also under agent_sequence. The block of a ccmd before 0.5.0 ends before it.
+  std::uint32_t view_sequence;
+  std::uint32_t zero;
+  AgentViewLayout view;
 };
 static_assert(offsetof(ClientBlock, agent_sequence) == 32);
 static_assert(offsetof(ClientBlock, fed_until_ns) == 40);
@@ -224,7 +228,7 @@ struct AgentStatusLayout {
   AgentBlockLayout agent;
   AgentExtensionLayout extension;
 };
-static_assert(sizeof(ClientBlock) == offsetof(ClientBlock, agent) + sizeof(AgentStatusLayout));
+static_assert(offsetof(ClientBlock, view_sequence) == offsetof(ClientBlock, agent) + sizeof(AgentStatusLayout));
 inline AgentStatusLayout& agent_status(ClientBlock& block) { return reinterpret_cast<AgentStatusLayout&>(block.agent); }
 inline constexpr std::uint64_t kClientBlockMagic = 0x314b4c4250414820;  // "HAPBLK1"
 inline constexpr std::string_view kAgentClientName = "hapaird";
@@ -263,7 +267,7 @@ std::optional<T> sequence_read(std::uint32_t& sequence_word, T& shared, int trie
     std::atomic_thread_fence(std::memory_order_acquire);
     if (sequence.load(std::memory_order_relaxed) != before) continue;
     T value;
-    std::memcpy(&value, words.data(), sizeof value);
+    std::memcpy(static_cast<void*>(&value), words.data(), sizeof value);
     return value;
   }
   return std::nullopt;
@@ -283,6 +287,8 @@ enum class ClientMessage : std::uint32_t {
   port = 9,            // ccmd -> client, with descriptors for the memory and channel (port_channel.h) of `port`
   reload_keys = 10,    // client -> ccmd: read key_file again
   keys_reloaded = 11,  // ccmd -> client
+  watch = 12,          // client -> ccmd
+  watching = 13,       // ccmd -> client, with descriptors for the view (pair_view.h) and for an eventfd
 };
 enum class ClientRefusal : std::uint32_t {
   none = 0,
@@ -297,6 +303,7 @@ enum class ClientRefusal : std::uint32_t {
   no_memory = 9,       // the allocation failed; see ccmd's log
   ports_taken = 10,    // the client has its ports already
   key_file = 11,
+  port_file = 12,
 };
 std::string_view text_of(ClientRefusal refusal);
 
@@ -315,9 +322,13 @@ struct ClientPacket {
   std::uint64_t staging_bytes;
   std::uint32_t ports;
   std::uint32_t rights;  // kPartnerReads, kPartnerWrites
-  std::uint32_t port;    // the port's index
-  std::uint32_t zero;
+  // In `port`, the port's index. In `ports`, a bit for each port whose memory comes with the packet as a descriptor.
+  std::uint32_t port;
+  std::uint32_t flags;  // in `ports`, the constants below; in `welcome`, kWelcomeExtended
 };
+inline constexpr std::uint32_t kPortsDirect = 1;
+inline constexpr std::uint32_t kPortsAwaitDispatch = 2;
+inline constexpr std::uint32_t kWelcomeExtended = 1;  // since 0.5.0: `watch`, and flags and descriptors in `ports`
 static_assert(sizeof(ClientPacket) == 96);
 
 }  // namespace hapair::ccm

@@ -2,15 +2,18 @@
 // trusts none of it. It copies an entry before checking it, and keeps its own counters.
 //
 //   control memory  PortChannel, then the client's staging bytes from kStagingOffset
-//   port memory     a separate memfd, so that the partner can reach nothing else
+//   port memory     a separate memfd or file in memory, so that the partner can reach nothing else
 //
 // Local addresses count from the start of the port memory, and continue into the staging bytes.
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+
+#include "ccm/wire/connect_data.h"
 
 namespace hapair::ccm {
 
@@ -82,9 +85,70 @@ struct PortCompletion {
   std::uint32_t standing;  // a state's serial, from 1
   std::uint32_t rail;      // for a state
   std::uint32_t rights;    // for a state: what the partner allows
-  std::uint32_t zero;
+  std::uint32_t order;     // for a state of a direct port: the ConnectionOrder that it describes
 };
 static_assert(sizeof(PortCompletion) == 48);
+
+struct MessageGrant {
+  std::uint32_t exposure = 0;  // 0: none
+  std::uint32_t zero = 0;
+  std::uint64_t total = 0;
+  bool operator==(const MessageGrant&) const = default;
+};
+struct MessageCredits {
+  MessageGrant offered;  // to the partner
+  MessageGrant allowed;  // by the partner
+  bool operator==(const MessageCredits&) const = default;
+};
+
+// What another process needs to connect over a rail.
+struct RailRoute {
+  enum class Fabric : std::uint8_t { none = 0, iwarp = 1, verbs = 2 };
+  std::array<char, 64> address{};
+  std::array<char, 64> partner_address{};
+  std::int64_t retry_timeout_ns = 0;
+  std::int64_t stall_timeout_ns = 0;
+  std::uint16_t service_port = 0;
+  Fabric fabric = Fabric::none;
+  std::uint8_t crc = 0;
+  std::uint8_t ack_timeout_exponent = 0;
+  std::uint8_t retry_count = 0;
+  std::uint8_t traffic_class = 0;
+  std::uint8_t zero = 0;
+};
+static_assert(sizeof(RailRoute) == 152);
+
+// The connection that the client of a direct port is to have. It replaces the previous one.
+struct ConnectionOrder {
+  std::uint32_t serial = 0;
+  std::uint32_t exposure = 0;  // the partner's; 0: no connection
+  std::uint64_t rail = 0;
+  PortToken token{};
+  RailRoute route;
+};
+
+// The operations that one end has posted.
+struct SenderTraffic {
+  std::uint64_t operations = 0;  // completed
+  std::uint64_t failed = 0;
+  std::uint64_t refused = 0;  // out of range, forbidden, or not ready
+  std::uint64_t bytes = 0;    // in completed operations
+};
+
+// On a direct port, the client takes its own submissions and posts them on its own connection. Each sequence is the
+// lock of the field after it.
+struct DirectChannel {
+  std::uint32_t active;  // by ccmd, as are the next fields
+  std::uint32_t order_serial;
+  std::uint32_t order_sequence;
+  ConnectionOrder order;
+  std::uint32_t credits_sequence;
+  MessageCredits credits;
+  alignas(64) std::uint32_t connected;  // by the client, as is the rest: the last order whose connection came up
+  std::uint32_t disconnected;           // the last order whose connection failed or ended
+  std::uint32_t traffic_sequence;
+  SenderTraffic traffic;
+};
 
 using MessageSlot = std::array<std::byte, kMessageBytes>;
 
@@ -100,11 +164,19 @@ struct PortChannel {
   alignas(64) std::uint32_t released;   // by the client: receive slots that are free again, in order
   alignas(64) std::array<PortSubmission, kSubmissionSlots> submissions;
   std::array<PortCompletion, kCompletionSlots> completions;
+  // A ccmd before 0.5.0 leaves the next two zero.
+  alignas(64) std::uint32_t releases_taken;  // by ccmd
+  alignas(64) DirectChannel direct;
   alignas(4096) std::array<MessageSlot, kMessageSlots> received;
   std::array<MessageSlot, kMessageSlots> sent;
 };
 inline constexpr std::uint64_t kPortChannelMagic = 0x314e414843504148;  // "HAPCHAN1"
 inline constexpr std::size_t kStagingOffset = sizeof(PortChannel);
-static_assert(kStagingOffset % 4096 == 0);
+static_assert(kStagingOffset == 67 * kMessageBytes);
+
+inline std::uint32_t load_shared(std::uint32_t& word) { return std::atomic_ref(word).load(std::memory_order_acquire); }
+inline void store_shared(std::uint32_t& word, std::uint32_t value) {
+  std::atomic_ref(word).store(value, std::memory_order_release);
+}
 
 }  // namespace hapair::ccm

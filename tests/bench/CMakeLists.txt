@@ -7,3 +7,5 @@ hapair_program(bare_beat SOURCES bare_beat.cc)
 hapair_program(detector_arrivals SOURCES detector_arrivals.cc LINKS hapair_ccm_client hapair_ccm_wire)
 hapair_program(detector_compare SOURCES detector_compare.cc LINKS hapair_heartbeat)
 hapair_program(ballot_time SOURCES ballot_time.cc LINKS hapair_agent_mailbox)
+# It contains the C library, so that a test VM needs only this file.
+hapair_program(port_times SOURCES port_times.cc ${PROJECT_SOURCE_DIR}/ccm/client/hapair_ports.cc LINKS hapair_ccm_direct)

@@ -1,4 +1,5 @@
 // The rings that a client shares with ccmd: submissions and counters, in any order and with any values.
+#include <cstring>
 #include <vector>
 
 #include "ccm/ports/hosted_port.h"
@@ -64,8 +65,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CheckingFabric fabric(port.memory());
   const PortId way(2);
   const Instant now;
-  FUZZ_CHECK(port.expose(fabric, PortId(1), 1, {}).has_value());
-  port.connect(fabric, way, 1, {});
+  FUZZ_CHECK(port.expose({&fabric, PortId(1), 1}, 1, {}).has_value());
+  FUZZ_CHECK(port.connect(now, fabric, way, {}, {.exposure = 1, .route = {}}).has_value());
   port.work(now);
   (void)port.take(now, {.kind = PortEvent::Kind::connected, .port = way, .operation = {}, .bytes = kMemoryBytes});
   port.tell({.state = PortStandingState::ready,
@@ -75,6 +76,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
              .partner_memory = kMemoryBytes,
              .partner_rights = kPartnerReads | kPartnerWrites});
   PortChannel& channel = port.memory().channel();
+  const MessageHeader grant{static_cast<std::uint32_t>(MessageKind::grant), 1, 1000, 0};
+  std::memcpy(channel.received[0].data(), &grant, sizeof grant);
+  (void)port.take(now, {.kind = PortEvent::Kind::received, .port = PortId(1), .operation = {}, .bytes = sizeof grant});
   for (fuzz::Input input(data, size); !input.empty() && !port.broken();) {
     const std::uint8_t step = input.byte() % 5;
     if (step == 0) input.fill(channel.submissions.at(channel.submitted++ % kSubmissionSlots));

@@ -7,6 +7,7 @@ hapair_test(demo_parts_test
           ${PROJECT_SOURCE_DIR}/deploy/demo/watcher/overlap.cc
   LINKS hapair_ccm_base)
 # Host tests run before the unit tests are built, so every program that they need is built here.
+hapair_program(port_history SOURCES port_history.cc LINKS hapair_ports)
 hapair_program(print_exports SOURCES print_exports.cc LINKS hapair_agent_files)
 
 # The three cases of `tests/host/run split` that need no node to be ended, with short leases.
@@ -66,6 +67,8 @@ hapair_host_test(host.networks networks_test.py)
 hapair_host_test(host.container container_test.py)
 hapair_host_test(host.ports ports_test.py)
 hapair_host_test(host.c-library c_library_test.py)
+hapair_host_test(host.port-faults port_faults_test.py)
+hapair_host_test(host.consumers consumers_test.py)
 hapair_host_test(host.endurance endurance_test.py)
 
 # The command line: what it says of itself, which starts no node, and what it answers about two real ones.

@@ -74,7 +74,7 @@ class Rail:
 
 
 class Pair:
-    def __init__(self, build, rails=RAILS, near=False, patience_ms=None, networks=(), disks=(), more=None):
+    def __init__(self, build, rails=RAILS, near=False, patience_ms=None, networks=(), disks=(), more=None, in_memory=False):
         """`near`: a rail of fabric shm beside those of iWARP, the last. `patience_ms`: how long the CCMs wait for each other's
         answers; where it is none, their own default. `networks`: names of IP networks for beats; `disks`: of mailbox disks, which are files
         that nobody has prepared; `more`: what the configuration of each has besides."""
@@ -83,7 +83,7 @@ class Pair:
         self.disks = disks
         self.build = os.path.abspath(build)
         self.near = near
-        self.folder = tempfile.mkdtemp(prefix="hapair-iwarp-", dir=memory_folder())
+        self.folder = tempfile.mkdtemp(prefix="hapair-iwarp-", dir="/dev/shm" if in_memory else memory_folder())
         self.holders = {place: NewNamespace(mounts=True) for place in (*NODES, "hub")}
         self.running = {}
         # Where resource agents keep what they run: each node's is its own.

@@ -74,6 +74,24 @@ class Networks(unittest.TestCase):
                                check=True, text=True, capture_output=True, timeout=30).stdout
         return [bytes.fromhex(line)[:BEAT_BYTES] for line in shown.split()]
 
+    def test_ccmd_takes_its_ports_back_from_an_account(self):
+        def hold(kind, port):
+            script = f"import os, socket; s = socket.socket(type={kind}); s.setsockopt(1, socket.SO_REUSEADDR, " \
+                     f"{kind} == 1); s.bind(('', {port})); {kind} == 1 and s.listen(); print(flush=True); input()"
+            holder = self.enterContext(subprocess.Popen(
+                [*self.pair.within("alpha"), "setpriv", "--reuid=nobody", "/usr/bin/python3", "-c", script],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL))
+            self.assertEqual(holder.stdout.readline(), b"\n")
+            return holder
+        tcp, udp = int(socket.SOCK_STREAM), int(socket.SOCK_DGRAM)
+        self.pair.signal("alpha", "ccmd", signal.SIGKILL)
+        holders, unrelated = [hold(tcp, 7480), hold(tcp, 7481), hold(udp, PORT)], hold(tcp, PORT)
+        self.pair.start("alpha", "ccmd")
+        self.assertEqual([holder.wait(30) for holder in holders], [-signal.SIGKILL] * 3)
+        self.pair.wait_connected("one")
+        self.wait_state("beta", "mgmt", "beats")
+        self.assertIsNone(unrelated.poll())
+
     def test_each_network_beats_both_ways_and_is_measured(self):
         for node in NODES:
             for network in self.pair.networks_of(node).values():

@@ -80,9 +80,46 @@ def handshakes(lab, rounds):
     print(f"{'rping, one round: program, connection, ping':<46}{figures_of(peers)} ms  n={rounds}", flush=True)
 
 
+def port_times(lab, path, mode, count):
+    """Both ccmds must run."""
+    command = "SPAN_BYTES=4096 port_times /run/hapair/ccm.sock"
+    alpha, beta = lab.machines.values()
+    beta.must(f"{command} ring answer 0 >/tmp/answer 2>&1 &")
+    shown = alpha.must(f"{command} {path} {mode} {count}", 120)
+    beta.must("while pidof port_times; do sleep 0.1; done", 60)
+    return [float(word) for word in shown.split()]
+
+
+def count_calls(lab, count):
+    """Soft-RoCE's provider makes one system call to post a request. An adapter's makes none."""
+    pair = Pair(lab)
+    for node, machine in lab.machines.items():
+        pair.configure(node)
+        machine.must("kill $(pidof ccmd); while pidof ccmd; do sleep 0.1; done; rm -f /run/hapair/ccm.sock; "
+                     "setsid ccmd >>/tmp/ccmd.log 2>&1 </dev/null & until [ -S /run/hapair/ccm.sock ]; do sleep 0.1; done", 60)
+    lab.machines["alpha"].must("mount -t tracefs none /sys/kernel/tracing")
+    calls, = port_times(lab, "polled", "calls", count)
+    print(f"{count} direct writes have made {calls:.0f} system calls, including the provider's", flush=True)
+    if calls != count:
+        raise MachineError("the library makes system calls of its own")
+
+
+def writes(lab, rounds, count):
+    rows = [(port_times(lab, "polled", "write", count), port_times(lab, "ring", "write", count), ib_read_lat(lab, count))
+            for _ in range(rounds)]
+    for name, column in zip(("direct write, polled", "write through ccmd", f"ib_read_lat, {PAGE} bytes"), zip(*rows)):
+        print(f"{name:<36}{figures_of([each[1] for each in column])} us  n={rounds} medians of {count}")
+    print(f"{'ratio of the medians':<36}{statistics.median(row[0][1] / row[2][1] for row in rows):.2f}", flush=True)
+
+
 def measure(lab, built, preset, rounds, count):
     """Exit status: 0 where the ratio of the reads is as wanted."""
-    lab.up(("rxe", "rxe"), built(preset, "verbs_read", *PROGRAMS))
+    lab.up(("rxe", "rxe"), built(preset, "verbs_read", "port_times", *PROGRAMS))
+    if rounds == 0:
+        count_calls(lab, count)
+        return 0
     good = reads(lab, rounds, count)
     handshakes(lab, rounds)
+    count_calls(lab, count)
+    writes(lab, rounds, count)
     return 0 if good else 1

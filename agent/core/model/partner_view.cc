@@ -55,7 +55,7 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry, bool re
   pool.copy = *copy;
   pool.epoch = Epoch(entry.epoch);
   pool.claim = Epoch(entry.claim_epoch);
-  pool.owner = static_cast<PoolOwner>(entry.owner & kLowBits);
+  pool.owner = owner_in(entry);
   pool.state = static_cast<PoolState>(entry.state);
   pool.request = static_cast<PoolRequest>(entry.request & kLowBits);
   if (pool.owner > PoolOwner::reader || entry.state >= kPoolStates) return std::nullopt;
@@ -173,6 +173,8 @@ std::string_view text_of(NodeState state) {
   }
   return "unknown";
 }
+
+PoolOwner owner_in(const ccm::PoolEntryLayout& entry) { return static_cast<PoolOwner>(entry.owner & kLowBits); }
 
 bool wants_pool(const PartnerPool& pool) {
   return pool.request == PoolRequest::hand_over || pool.request == PoolRequest::hand_over_now;

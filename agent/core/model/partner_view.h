@@ -80,6 +80,7 @@ struct PartnerPool {
   Epoch ballot_epoch{};
 };
 
+PoolOwner owner_in(const ccm::PoolEntryLayout& entry);
 // True if the partner requests the pool.
 bool wants_pool(const PartnerPool& pool);
 // True if the partner certainly runs no resource of the pool and is not about to start one.

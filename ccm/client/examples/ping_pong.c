@@ -2,12 +2,11 @@
  *
  * usage: ping_pong SOCKET ping|pong ROUNDS
  * Start it with "pong" beside one node's ccmd and with "ping" beside the other's. Exits with 0 on success. */
+#include <hapair/hapair_ports.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include "ccm/client/hapair_ports.h"
 
 enum { kPaceMs = 100, kPatienceMs = 10000, kMessage = 1, kNumber = 2 };
 

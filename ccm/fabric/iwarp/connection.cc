@@ -89,6 +89,7 @@ void Connection::reject() {
 void Connection::begin_stream(bool crc, const MpaFrame& peer, std::span<const Region> regions) {
   StreamTerms terms;
   terms.crc = crc;
+  terms.borrows = borrows_;
   terms.regions = regions;
   terms.reads_in = Stream::kMaxReads;
   terms.ready_to_receive = !peer.reply && peer.peer_to_peer && peer.rtr_write;
@@ -97,8 +98,14 @@ void Connection::begin_stream(bool crc, const MpaFrame& peer, std::span<const Re
   stream_.begin(terms);
 }
 
-void Connection::close() {
+// A forked child of a consumer may hold the socket too, and closing it would then leave it in the epoll set.
+void Connection::close_socket() {
+  if (socket_.valid() && watched_ != 0) (void)::epoll_ctl(epoll_, EPOLL_CTL_DEL, socket_.get(), nullptr);
   socket_.reset();
+}
+
+void Connection::close() {
+  close_socket();
   phase_ = Phase::idle;
   watched_ = 0;
   moved_ = 0;
@@ -114,7 +121,7 @@ void Connection::end(FabricError error) {
   error_ = error;
   phase_ = Phase::ended;
   blocked_ = false;
-  socket_.reset();
+  close_socket();
   stream_.closed();
 }
 
@@ -144,7 +151,7 @@ bool Connection::send_negotiation() {
   return true;
 }
 
-void Connection::work() {
+void Connection::work(bool holds) {
   if (phase_ == Phase::dialling) {
     int error = 0;
     socklen_t length = sizeof error;
@@ -159,7 +166,7 @@ void Connection::work() {
   if (phase_ == Phase::awaiting_reply || phase_ == Phase::awaiting_request) read_negotiation();
   if (phase_ == Phase::up) {
     flush();
-    if (phase_ == Phase::up) read_stream();
+    if (phase_ == Phase::up) read_stream(holds);
   }
 }
 
@@ -222,9 +229,14 @@ void Connection::take_request(const ParsedMpa& parsed) {
 void Connection::flush() {
   if (phase_ != Phase::up || !send_negotiation()) return;
   while (true) {
-    const std::span<const std::byte> bytes = stream_.to_send();
-    if (bytes.empty()) break;
-    const ssize_t n = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    Stream::Pieces pieces;
+    msghdr message{};
+    message.msg_iov = pieces.data();
+    message.msg_iovlen = stream_.gather(pieces);
+    if (message.msg_iovlen == 0) break;
+    const ssize_t n = message.msg_iovlen == 1
+                          ? ::send(socket_.get(), pieces[0].iov_base, pieces[0].iov_len, MSG_NOSIGNAL)
+                          : ::sendmsg(socket_.get(), &message, MSG_NOSIGNAL);
     if (n > 0) {
       stream_.sent(static_cast<std::size_t>(n));
       moved_ += static_cast<std::size_t>(n);
@@ -257,7 +269,7 @@ void Connection::wake_from(int bytes) {
   (void)::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
 }
 
-void Connection::read_stream() {
+void Connection::read_stream(bool holds) {
   for (int i = 0; i < kReceivesATurn; ++i) {
     const std::span<std::byte> space = stream_.receive_space();
     const ssize_t n = receive(space);
@@ -275,8 +287,10 @@ void Connection::read_stream() {
       const auto& word = stream_.terminate_received();
       return end(word && is_access_error(*word) ? FabricError::remote_access : FabricError::disconnected);
     }
+    const bool drained = static_cast<std::size_t>(n) < space.size();
+    if (drained && holds && stream_.has_events()) return;
     flush();
-    if (phase_ != Phase::up || static_cast<std::size_t>(n) < space.size()) return;
+    if (phase_ != Phase::up || drained) return;
   }
 }
 
@@ -292,6 +306,7 @@ void Connection::watch(const Fd& epoll, std::uint64_t number) {
   event.events = wanted;
   event.data.u64 = number;
   (void)::epoll_ctl(epoll.get(), watched_ == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD, socket_.get(), &event);
+  epoll_ = epoll.get();
   watched_ = wanted;
   number_ = number;
 }

@@ -41,8 +41,12 @@ class Connection {
   void accept(const ConnectAnswer& answer, std::span<const Region> regions);
   void reject();
 
-  // Reads and writes as much as the socket allows.
-  void work();
+  // See StreamTerms::borrows. It applies from the next connection on.
+  void send_without_copy() { borrows_ = true; }
+
+  // Reads and writes as much as the socket allows. With `holds`, the answer to input that has caused an event may be
+  // left for flush().
+  void work(bool holds = false);
   // Sends the pending output. Call it after posting to stream().
   void flush();
   // Closes at once, without sending anything.
@@ -69,6 +73,7 @@ class Connection {
 
  private:
   void end(FabricError error);
+  void close_socket();
   void end_malformed();
   void begin_stream(bool crc, const MpaFrame& peer, std::span<const Region> regions);
   void queue(const MpaFrame& frame);
@@ -77,12 +82,13 @@ class Connection {
   void take_reply(const ParsedMpa& parsed);
   void take_request(const ParsedMpa& parsed);
   ssize_t receive(std::span<std::byte> space);
-  void read_stream();
+  void read_stream(bool holds);
 
   Phase phase_ = Phase::idle;
   Fd socket_;
   Stream stream_;
   bool crc_ = true;
+  bool borrows_ = false;
   bool blocked_ = false;  // the socket's send buffer is full
   bool malformed_ = false;
   bool other_version_ = false;
@@ -91,6 +97,7 @@ class Connection {
   std::uint64_t moved_ = 0;
   Instant came_;
   int wakes_from_ = 1;
+  int epoll_ = -1;
   std::uint32_t watched_ = 0;  // the events registered with epoll
   std::uint64_t number_ = 0;   // the socket's identifier in epoll events
   ConnectRequest request_;

@@ -46,6 +46,7 @@ struct IwarpSettings {
   Duration retry_timeout = std::chrono::milliseconds(50);  // for a connection attempt
   bool crc = true;
   Duration stall_timeout = kTcpStallTimeout;  // for an established connection
+  bool direct = false;  // for ports in a consumer's process: no listener, and large writes are sent without a copy
 };
 
 struct IwarpCounters {

@@ -26,6 +26,7 @@ constexpr std::uint32_t kStagMask = 0x0fff'fffe;
 }  // namespace
 
 IwarpPortFabric::IwarpPortFabric(IwarpSettings settings) : settings_(std::move(settings)) {
+  if (settings_.direct) return;
   for (auto& one : newcomers_) one = std::make_unique<Connection>(iwarp::kPortPayload);
 }
 
@@ -33,10 +34,22 @@ IwarpPortFabric::~IwarpPortFabric() = default;
 
 std::expected<void, std::string> IwarpPortFabric::open() {
   HAPAIR_CHECK(!service_, "a fabric is opened once");
-  auto service = iwarp::open_service(settings_.address, settings_.partner_address, settings_.service_port, kListener);
+  auto service = iwarp::open_service(settings_.address, settings_.partner_address, settings_.service_port,
+                                     settings_.direct ? std::nullopt : std::optional(kListener));
   if (!service) return std::unexpected(service.error());
   service_.emplace(std::move(*service));
   return {};
+}
+
+RailRoute IwarpPortFabric::route() const {
+  RailRoute route{.retry_timeout_ns = settings_.retry_timeout.count(),
+                  .stall_timeout_ns = settings_.stall_timeout.count(),
+                  .service_port = settings_.service_port,
+                  .fabric = RailRoute::Fabric::iwarp,
+                  .crc = settings_.crc};
+  put_name(route.address, settings_.address);
+  put_name(route.partner_address, settings_.partner_address);
+  return route;
 }
 
 // ---- ports -------------------------------------------------------------------------------------------------------
@@ -67,6 +80,7 @@ std::expected<void, std::string> IwarpPortFabric::add(PortId port, const PortTok
   const auto free = std::ranges::find_if(ports_, [](const auto& one) { return !one; });
   if (free == ports_.end()) return std::unexpected("all " + std::to_string(kMaxPorts) + " ports are in use");
   *free = std::make_unique<PortEnd>(port, own_token, exposure, kFirstStag | (next_stag_ & kStagMask));
+  if (settings_.direct) (*free)->send_without_copy();
   next_stag_ += 2;
   return {};
 }
@@ -86,8 +100,13 @@ void IwarpPortFabric::drop(Instant /*now*/, PortId port) {
 }
 
 bool IwarpPortFabric::posted(bool done, PortId port) {
-  if (PortEnd* one = done ? find(port) : nullptr) one->flush(way_of(*one));
+  if (PortEnd* one = done && !batching_ ? find(port) : nullptr) one->flush(way_of(*one));
   return done;
+}
+
+void IwarpPortFabric::end_batch(PortId port) {
+  batching_ = false;
+  (void)posted(true, port);
 }
 
 bool IwarpPortFabric::post_write(Instant now, PortId port, OperationId id, std::uint64_t offset,
@@ -167,8 +186,15 @@ void IwarpPortFabric::let_in(std::size_t place) {
 void IwarpPortFabric::work_partner(std::uint64_t number) {
   PortEnd* port = ports_.at(number / 2).get();
   if (port == nullptr) return;
-  const auto broken = port->work_partner(service_->epoll, number);
+  const auto broken = port->work_partner(service_->epoll, number, holding_);
   if (broken) ++(iwarp::is_access_error(*broken) ? counters_.refused_access : counters_.broken_rules);
+}
+
+void IwarpPortFabric::send_acknowledgements() {
+  holding_ = false;
+  for (auto& port : ports_) {
+    if (port) port->answer_partner(service_->epoll, number_of(*port) + 1);
+  }
 }
 
 // ---- the loop ----------------------------------------------------------------------------------------------------
@@ -198,7 +224,7 @@ void IwarpPortFabric::check_times(Instant now) {
     if (!link_up_) port->end_own(FabricError::link_down, FabricError::link_down);
     port->check_time(now, settings_.retry_timeout, settings_.stall_timeout);
   }
-  for (std::size_t i = 0; i < newcomers_.size(); ++i) {
+  for (std::size_t i = 0; i < newcomers_.size() && !settings_.direct; ++i) {
     if (newcomers_.at(i)->phase() != Connection::Phase::idle) work_newcomer(now, i);
   }
 }
@@ -206,6 +232,13 @@ void IwarpPortFabric::check_times(Instant now) {
 std::size_t IwarpPortFabric::poll(Instant now, std::span<PortEvent> into) {
   if (std::exchange(polled_at_, now) != now) take_ready(now);
   check_times(now);
+  return take_events(ports_, first_to_deliver_, into);
+}
+
+std::size_t IwarpPortFabric::poll_completions(Instant now, std::span<PortEvent> into) {
+  for (auto& port : ports_) {
+    if (port && port->outstanding()) port->work_own(now, way_of(*port), link_up_);
+  }
   return take_events(ports_, first_to_deliver_, into);
 }
 

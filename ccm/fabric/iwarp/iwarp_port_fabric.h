@@ -33,7 +33,13 @@ class IwarpPortFabric final : public PortFabric {
   bool post_read(Instant now, PortId port, OperationId id, std::uint64_t offset, std::span<std::byte> into) override;
   bool post_send(Instant now, PortId port, OperationId id, std::span<const std::byte> message) override;
   bool post_receive(PortId port, OperationId id, std::span<std::byte> into) override;
+  void begin_batch() override { batching_ = true; }
+  void end_batch(PortId port) override;
+  void hold_acknowledgements() override { holding_ = true; }
+  void send_acknowledgements() override;
   std::size_t poll(Instant now, std::span<PortEvent> into) override;
+  std::size_t poll_completions(Instant now, std::span<PortEvent> into) override;
+  [[nodiscard]] RailRoute route() const override;
   [[nodiscard]] int poll_fd() const override { return service_ ? service_->epoll.get() : -1; }
   [[nodiscard]] const PortFabricCounters& counters() const override { return counters_; }
   [[nodiscard]] std::string_view kind() const override { return "iwarp"; }
@@ -56,6 +62,8 @@ class IwarpPortFabric final : public PortFabric {
   IwarpSettings settings_;
   std::optional<iwarp::Service> service_;  // set by open()
   bool link_up_ = true;
+  bool batching_ = false;
+  bool holding_ = false;
   Instant next_link_check_;
   Instant polled_at_;
   std::array<std::unique_ptr<iwarp::PortEnd>, kMaxPorts> ports_;

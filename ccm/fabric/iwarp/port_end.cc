@@ -145,14 +145,24 @@ void PortEnd::take_partner(std::unique_ptr<Connection>& requested) {
   book_.partner_came();
 }
 
-std::optional<TerminateCode> PortEnd::work_partner(const Fd& epoll, std::uint64_t number) {
+std::optional<TerminateCode> PortEnd::work_partner(const Fd& epoll, std::uint64_t number, bool holds) {
   if (!book_.partner_in()) return std::nullopt;
-  partners_->work();
+  partners_->work(holds);
   while (const auto event = partners_->stream().next_event()) {
     if (event->kind != StreamEvent::Kind::received) continue;
     HAPAIR_CHECK(book_.receives() > 0 && book_.receive(0).id == event->operation, "buffers fill in their order");
     book_.received(event->bytes);
   }
+  return watch_partner(epoll, number);
+}
+
+void PortEnd::answer_partner(const Fd& epoll, std::uint64_t number) {
+  if (removed() || !book_.partner_in()) return;
+  partners_->flush();
+  (void)watch_partner(epoll, number);
+}
+
+std::optional<TerminateCode> PortEnd::watch_partner(const Fd& epoll, std::uint64_t number) {
   if (partners_->phase() != Connection::Phase::ended) {
     partners_->watch(epoll, number);
     return std::nullopt;

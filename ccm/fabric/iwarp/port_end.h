@@ -41,6 +41,8 @@ class PortEnd {
   bool post_read(Instant now, OperationId id, std::uint64_t offset, std::span<std::byte> into);
   bool post_send(Instant now, OperationId id, std::span<const std::byte> message);
   void flush(const Way& way);
+  void send_without_copy() { own_->send_without_copy(); }
+  [[nodiscard]] bool outstanding() const { return book_.outstanding(); }
   // work_own() does the outbound socket's I/O; check_time() enforces its timeouts.
   void work_own(Instant now, const Way& way, bool link_up);
   void check_time(Instant now, Duration retry_timeout, Duration stall_timeout);
@@ -52,7 +54,9 @@ class PortEnd {
   // Replaces and closes the previous inbound connection. The request has been read, but not answered.
   void take_partner(std::unique_ptr<Connection>& requested);
   // Returns the Terminate code if the connection broke the protocol.
-  std::optional<TerminateCode> work_partner(const Fd& epoll, std::uint64_t number);
+  std::optional<TerminateCode> work_partner(const Fd& epoll, std::uint64_t number, bool holds);
+  // Sends what work_partner() has held back.
+  void answer_partner(const Fd& epoll, std::uint64_t number);
 
   // Closes both connections. Pending events can still be polled.
   void remove();
@@ -61,6 +65,7 @@ class PortEnd {
   std::optional<PortEvent> next_event() { return book_.next_event(); }
 
  private:
+  std::optional<TerminateCode> watch_partner(const Fd& epoll, std::uint64_t number);
   void collect(Instant now, bool link_up);
   [[nodiscard]] bool within(std::uint64_t offset, std::size_t bytes) const;
   bool posted(Instant now, OperationId id);

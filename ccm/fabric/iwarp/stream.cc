@@ -15,7 +15,8 @@ namespace {
 // STags for the answers to our reads. They are used for nothing else.
 constexpr std::uint32_t kSinkStags = 0x5200'0000;
 
-constexpr std::size_t kOutputFrames = 4;  // the output buffer holds this many of the largest frames
+constexpr std::size_t kOutputFrames = 4;           // the output buffer holds this many of the largest frames
+constexpr std::size_t kLeastBorrowedBytes = 8192;  // a copy of less is cheaper than another piece
 
 std::size_t output_capacity(std::size_t max_payload) {
   return kOutputFrames * fpdu_shape(kUntaggedHeaderBytes + max_payload).bytes;
@@ -38,6 +39,8 @@ void Stream::begin(const StreamTerms& terms) {
   HAPAIR_CHECK(terms.reads_in <= kMaxReads && terms.reads_out <= kMaxReads && terms.reads_out > 0, "reads are bounded");
   terms_ = terms;
   in_first_ = in_last_ = out_first_ = out_last_ = 0;
+  out_sent_ = borrowed_bytes_ = 0;
+  borrowed_.clear();
   operations_.clear();
   answers_.clear();
   receives_.clear();
@@ -202,28 +205,70 @@ std::span<std::byte> Stream::output_space(std::size_t bytes) {
 bool Stream::emit(Segment segment, std::span<const std::byte> payload) {
   const std::size_t header = segment.tagged ? kTaggedHeaderBytes : kUntaggedHeaderBytes;
   const FpduShape shape = fpdu_shape(header + payload.size());
-  const std::span<std::byte> frame = output_space(shape.bytes);
+  const bool borrows = terms_.borrows && segment.opcode == Opcode::write && payload.size() >= kLeastBorrowedBytes;
+  // The limit keeps a payload in the processor's cache from its CRC until it is sent.
+  if (borrows && (borrowed_.full() || borrowed_bytes_ >= out_capacity_)) return false;
+  const std::span<std::byte> frame = output_space(shape.bytes - (borrows ? payload.size() : 0));
   if (frame.empty()) return false;
   put_u16(frame, static_cast<std::uint16_t>(header + payload.size()));
   encode_header(segment, frame.subspan(kFpduLengthBytes));
-  std::byte* data = frame.data() + kFpduLengthBytes + header;
-  if (!payload.empty()) std::memcpy(data, payload.data(), payload.size());
-  std::memset(data + payload.size(), 0, shape.padding);
+  const std::span<std::byte> head = frame.first(kFpduLengthBytes + header);
+  const std::span<std::byte> padding = frame.last(shape.padding + kFpduCrcBytes).first(shape.padding);
+  std::ranges::fill(padding, std::byte{0});
   std::uint32_t crc = 0;
-  if (terms_.crc) crc = crc32c(frame.first(shape.bytes - kFpduCrcBytes));
-  std::memcpy(frame.data() + shape.bytes - kFpduCrcBytes, &crc, sizeof crc);  // little-endian, unlike the rest
-  out_last_ += shape.bytes;
+  if (borrows) {
+    borrowed_.push({out_sent_ + out_last_ - out_first_ + head.size(), payload});
+    borrowed_bytes_ += payload.size();
+    if (terms_.crc) crc = crc32c(padding, crc32c(payload, crc32c(head)));
+  } else {
+    if (!payload.empty()) std::memcpy(frame.data() + head.size(), payload.data(), payload.size());
+    if (terms_.crc) crc = crc32c(frame.first(frame.size() - kFpduCrcBytes));
+  }
+  std::memcpy(frame.last(kFpduCrcBytes).data(), &crc, sizeof crc);  // little-endian, unlike the rest
+  out_last_ += frame.size();
   return true;
 }
 
-std::span<const std::byte> Stream::to_send() {
+std::size_t Stream::gather(Pieces& into) {
   if (!ended_) pump();
-  return {out_.get() + out_first_, out_last_ - out_first_};
+  std::size_t count = 0;
+  const auto add = [&](const std::byte* first, std::size_t bytes) {
+    if (bytes > 0) into.at(count++) = {const_cast<std::byte*>(first), bytes};
+  };
+  std::size_t from = out_first_;
+  for (std::size_t i = 0; i < borrowed_.size(); ++i) {
+    const Borrowed& each = borrowed_.at(i);
+    const std::size_t until = out_first_ + (each.after - out_sent_);
+    add(out_.get() + from, until - from);
+    add(each.bytes.data(), each.bytes.size());
+    from = until;
+  }
+  add(out_.get() + from, out_last_ - from);
+  return count;
+}
+
+std::span<const std::byte> Stream::to_send() {
+  Pieces pieces;
+  if (gather(pieces) == 0) return {};
+  return {static_cast<const std::byte*>(pieces[0].iov_base), pieces[0].iov_len};
 }
 
 void Stream::sent(std::size_t bytes) {
-  HAPAIR_CHECK(bytes <= out_last_ - out_first_, "no more is sent than there is");
-  out_first_ += bytes;
+  HAPAIR_CHECK(bytes <= out_last_ - out_first_ + borrowed_bytes_, "no more is sent than there is");
+  while (bytes > 0) {
+    const std::size_t own =
+        borrowed_.empty() ? bytes : std::min<std::size_t>(bytes, borrowed_.front().after - out_sent_);
+    out_first_ += own;
+    out_sent_ += own;
+    bytes -= own;
+    if (bytes == 0) return;
+    std::span<const std::byte>& rest = borrowed_.front().bytes;
+    const std::size_t taken = std::min(bytes, rest.size());
+    rest = rest.subspan(taken);
+    borrowed_bytes_ -= taken;
+    bytes -= taken;
+    if (rest.empty()) borrowed_.pop();
+  }
 }
 
 // ---- input -------------------------------------------------------------------------------------------------------

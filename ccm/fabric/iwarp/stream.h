@@ -10,6 +10,8 @@
 //   - Bad input can at worst cause a Terminate and end this connection.
 #pragma once
 
+#include <sys/uio.h>
+
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -39,6 +41,8 @@ struct StreamTerms {
   std::uint32_t reads_in = 16;      // IRD: the peer's outstanding reads, at most kMaxReads; more cause a Terminate
   std::span<const Region> regions;  // must outlive the connection
   bool ready_to_receive = false;    // the peer's first frame is a zero-length write with no target (RFC 6581, 9.2)
+  // Large writes are sent from the posted buffer. If that changes before the completion, the peer sees a wrong CRC.
+  bool borrows = false;
 };
 
 enum class OperationError : std::uint8_t {
@@ -74,6 +78,8 @@ class Stream {
   static constexpr std::size_t kQueueDepth = 64;  // posted and not completed
   static constexpr std::size_t kProbeBytes = 8;
   static constexpr std::size_t kMaxReceives = 64;
+  static constexpr std::size_t kMaxBorrowed = 16;
+  using Pieces = std::array<iovec, 2 * kMaxBorrowed + 1>;
 
   // `max_payload` limits outgoing frames and sets the buffer sizes. It is a multiple of four.
   explicit Stream(std::size_t max_payload);
@@ -97,10 +103,14 @@ class Stream {
   // The TCP connection ended.
   void closed();
 
+  // The output in order, and the number of its pieces.
+  std::size_t gather(Pieces& into);
+  // The first piece, which is the only one unless the stream borrows.
   [[nodiscard]] std::span<const std::byte> to_send();
   void sent(std::size_t bytes);
 
   std::optional<StreamEvent> next_event();
+  [[nodiscard]] bool has_events() const { return !events_.empty(); }
 
   [[nodiscard]] bool ended() const { return ended_; }
   [[nodiscard]] const std::optional<TerminateCode>& terminate_sent() const { return terminate_sent_; }
@@ -131,6 +141,12 @@ class Stream {
   struct Receive {
     OperationId id;
     std::span<std::byte> into;
+  };
+
+  // Output that is not in the output buffer.
+  struct Borrowed {
+    std::uint64_t after = 0;  // it follows this many bytes of that buffer, counted from the start of the connection
+    std::span<const std::byte> bytes;
   };
 
   bool post(const Operation& operation);
@@ -166,6 +182,9 @@ class Stream {
   std::size_t out_capacity_;
   std::size_t out_first_ = 0;
   std::size_t out_last_ = 0;
+  std::uint64_t out_sent_ = 0;  // bytes of the output buffer
+  FixedRing<Borrowed, kMaxBorrowed> borrowed_;
+  std::size_t borrowed_bytes_ = 0;
 
   std::array<std::byte, kProbeBytes> probed_{};  // receives the probes' data, which is ignored
   FixedRing<Operation, kQueueDepth> operations_;

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <utility>
 
+#include "ccm/base/port_eviction.h"
 #include "ccm/base/receive_age.h"
 
 namespace hapair::ccm::iwarp {
@@ -31,7 +32,7 @@ std::expected<Fd, std::string> listen_at(const Endpoint& local) {
   } else {
     (void)set(socket, IPPROTO_IPV6, IPV6_FREEBIND, 1);
   }
-  if (::bind(socket.get(), local.address(), local.length()) != 0) return std::unexpected(errno_text("bind"));
+  if (!bind_by_force(socket, local.address(), local.length())) return std::unexpected(errno_text("bind"));
   if (::listen(socket.get(), 64) != 0) return std::unexpected(errno_text("listen"));
   return socket;
 }
@@ -97,13 +98,14 @@ FabricError fabric_error(int error, FabricError fallback) {
 }
 
 std::expected<Service, std::string> open_service(const std::string& address, const std::string& partner_address,
-                                                 std::uint16_t port, std::uint64_t number) {
+                                                 std::uint16_t port, std::optional<std::uint64_t> number) {
   const auto local = Endpoint::make(address, port);
   const auto partner = Endpoint::make(partner_address, port);
   if (!local) return std::unexpected(local.error());
   if (!partner) return std::unexpected(partner.error());
   Service service{*local, *partner, LocalLink(*local), Fd(::epoll_create1(EPOLL_CLOEXEC)), Fd()};
   if (!service.epoll.valid()) return std::unexpected(errno_text("epoll_create1"));
+  if (!number) return service;
   auto listener = listen_at(*local);
   if (!listener) {
     return std::unexpected(listener.error() + " at " + address + " port " + std::to_string(port) +
@@ -112,7 +114,7 @@ std::expected<Service, std::string> open_service(const std::string& address, con
   service.listener = std::move(*listener);
   epoll_event event{};
   event.events = EPOLLIN;
-  event.data.u64 = number;
+  event.data.u64 = *number;
   if (::epoll_ctl(service.epoll.get(), EPOLL_CTL_ADD, service.listener.get(), &event) != 0) {
     return std::unexpected(errno_text("epoll_ctl"));
   }

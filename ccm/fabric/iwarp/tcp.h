@@ -39,7 +39,8 @@ struct Service {
   Fd listener;
 };
 // `number` identifies the listener in epoll.
+// Without a `number`, there is no listener.
 std::expected<Service, std::string> open_service(const std::string& address, const std::string& partner_address,
-                                                 std::uint16_t port, std::uint64_t number);
+                                                 std::uint16_t port, std::optional<std::uint64_t> number);
 
 }  // namespace hapair::ccm::iwarp

@@ -16,7 +16,8 @@ using Kind = PortEvent::Kind;
 constexpr int kConnectTimeout = 10;  // multiples of retry_timeout, because setup takes several round trips
 constexpr std::uint64_t kReceiveWork = std::uint64_t{1} << 62U;  // marks the work request ID of a receive
 constexpr std::size_t kDirectBytes = std::size_t{256} * 1024;    // the largest piece of registered memory
-constexpr std::uint8_t kRnrRetries = 6;                          // 7 means unlimited retries
+constexpr std::uint32_t kInlineBytes = 128;  // they go with the request, which saves the device a read of memory
+constexpr std::uint8_t kRnrRetries = 6;      // 7 means unlimited retries
 
 }  // namespace
 
@@ -46,7 +47,7 @@ std::expected<void, std::string> PortEnd::attach(std::shared_ptr<PortDevice> dev
 
 void PortEnd::detach() {
   end_own(FabricError::link_down, FabricError::link_down);
-  bury_partners();
+  end_partners();
   if (memory_) slow_->release({.device = std::move(memory_)});
 }
 
@@ -62,6 +63,17 @@ void PortEnd::bury_partners() {
   ++partners_generation_;
   to_bind_ = answered_ = false;
   if (std::exchange(partner_in_, false)) push(Kind::partner_out, {}, FabricError::disconnected);
+}
+
+// The device acknowledges each message automatically, so those that it has received must still be delivered. There must
+// be no outbound connection, whose completions would be lost.
+void PortEnd::end_partners() {
+  if (partners_.id && memory_) {
+    if (partners_.pair) disable(*partners_.pair);
+    disable(*partners_.id);
+    while (const auto completion = memory_->next_completion()) take_received(*completion);
+  }
+  bury_partners();
 }
 
 // ---- own connection ----------------------------------------------------------------------------------------------
@@ -104,10 +116,12 @@ void PortEnd::take_own_event(Instant now, const CmEvent& event, const Way& way) 
 
 void PortEnd::begin_connection(const Way& way) {
   ibv_qp_init_attr wanted = memory_->pair_attributes();
-  if (::rdma_create_qp(own_.get(), memory_->domain(), &wanted) != 0) {
-    return end_own(FabricError::link_down, FabricError::link_down);
+  // No attribute tells a device's limit.
+  for (const std::uint32_t bytes : {kInlineBytes, 0U}) {
+    inline_bytes_ = wanted.cap.max_inline_data = bytes;
+    if (::rdma_create_qp(own_.get(), memory_->domain(), &wanted) == 0) return send_request(way);
   }
-  send_request(way);
+  end_own(FabricError::link_down, FabricError::link_down);
 }
 
 void PortEnd::send_request(const Way& way) {
@@ -242,7 +256,7 @@ bool PortEnd::give_piece(Operation& operation) {
     work.wr.rdma.remote_addr = answer_.regions[0].address + operation.offset + operation.given;
     work.wr.rdma.rkey = answer_.regions[0].key;
   }
-  if (!read) work.send_flags = IBV_SEND_FENCE;
+  if (!read && bytes > 0 && bytes <= inline_bytes_) work.send_flags = IBV_SEND_INLINE;
   if (bytes == 0) piece.reset();
   if (!give(work, piece, !read && memory_->device().iwarp)) return false;
   operation.given += bytes;
@@ -444,7 +458,7 @@ void PortEnd::take_completions(Instant now) {
 
 void PortEnd::remove() {
   drop();
-  bury_partners();
+  end_partners();
   receives_.clear();
   if (memory_) slow_->release({.device = std::move(memory_)});
   removed_ = true;

@@ -128,6 +128,7 @@ class PortEnd {
   void note_partner_in();
   void bury_own();
   void bury_partners();
+  void end_partners();
 
   PortId id_;
   PortToken token_;
@@ -140,6 +141,7 @@ class PortEnd {
   PortToken partner_token_{};
   ConnectAnswer answer_;
   bool request_waits_ = false;
+  std::uint32_t inline_bytes_ = 0;
   Link link_ = Link::none;
   Instant progress_;
   std::uint64_t generation_ = 0;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ccm/base/check.h"
+#include "ccm/fabric/verbs/worker_thread.h"
 
 namespace hapair::ccm {
 namespace {
@@ -18,7 +19,9 @@ constexpr Duration kLinkCheckEvery = std::chrono::milliseconds(20);
 }  // namespace
 
 VerbsFabric::VerbsFabric(VerbsSettings settings)
-    : settings_(std::move(settings)), attempt_timeout_(settings_.retry_timeout) {}
+    : settings_(std::move(settings)), attempt_timeout_(settings_.retry_timeout) {
+  verbs::share_one_heap();
+}
 
 std::expected<void, std::string> VerbsFabric::open() {
   HAPAIR_CHECK(!epoll_.valid(), "a fabric is opened once");

@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "ccm/base/check.h"
+#include "ccm/fabric/port_book.h"
+#include "ccm/fabric/verbs/worker_thread.h"
+#include "ccm/wire/status_page.h"
 
 namespace hapair::ccm {
 namespace {
@@ -21,7 +24,9 @@ constexpr int kBacklog = 64;
 
 }  // namespace
 
-VerbsPortFabric::VerbsPortFabric(VerbsSettings settings) : settings_(std::move(settings)) {}
+VerbsPortFabric::VerbsPortFabric(VerbsSettings settings) : settings_(std::move(settings)) {
+  if (!settings_.direct) verbs::share_one_heap();
+}
 
 VerbsPortFabric::~VerbsPortFabric() {
   for (auto& port : ports_) port.reset();
@@ -44,6 +49,18 @@ std::expected<void, std::string> VerbsPortFabric::open() {
   return {};
 }
 
+RailRoute VerbsPortFabric::route() const {
+  RailRoute route{.retry_timeout_ns = settings_.retry_timeout.count(),
+                  .service_port = settings_.service_port,
+                  .fabric = RailRoute::Fabric::verbs,
+                  .ack_timeout_exponent = settings_.ack_timeout_exponent,
+                  .retry_count = settings_.retry_count,
+                  .traffic_class = settings_.traffic_class};
+  put_name(route.address, settings_.address);
+  put_name(route.partner_address, settings_.partner_address);
+  return route;
+}
+
 // ---- the device --------------------------------------------------------------------------------------------------
 
 void VerbsPortFabric::watch(int fd) const {
@@ -62,21 +79,28 @@ std::expected<void, std::string> VerbsPortFabric::open_device() {
   }
   auto anchor = verbs::make_bound(*channel_, *local_, verbs::Port::any, settings_.address);
   if (!anchor) return std::unexpected(anchor.error());
-  auto listener = verbs::make_bound(*channel_, *local_, verbs::Port::own, settings_.address);
-  if (!listener) return std::unexpected(listener.error());
   auto device = PortDevice::open(std::move(*anchor));
   if (!device) return std::unexpected(device.error());
-  if ((*listener)->verbs != (*device)->context()) return std::unexpected("the RDMA device changed during setup");
   for (auto& port : ports_) {
     if (!port || port->removed()) continue;
     if (auto attached = port->attach(*device); !attached) return std::unexpected(attached.error());
   }
-  if (auto listening = verbs::listen(**listener, kBacklog, settings_.traffic_class); !listening) return listening;
-  if ((*device)->iwarp) tcp_port_ = verbs::reserve_tcp_port(*local_);
+  if (!settings_.direct) {
+    if (auto listening = listen(**device); !listening) return listening;
+  }
   device_ = std::move(*device);
-  listener_ = std::move(*listener);
   watch(device_->channel->fd);
   trouble_.clear();
+  return {};
+}
+
+std::expected<void, std::string> VerbsPortFabric::listen(const PortDevice& device) {
+  auto listener = verbs::make_bound(*channel_, *local_, verbs::Port::own, settings_.address);
+  if (!listener) return std::unexpected(listener.error());
+  if ((*listener)->verbs != device.context()) return std::unexpected("the RDMA device changed during setup");
+  if (auto listening = verbs::listen(**listener, kBacklog, settings_.traffic_class); !listening) return listening;
+  if (device.iwarp) tcp_port_ = verbs::reserve_tcp_port(*local_);
+  listener_ = std::move(*listener);
   return {};
 }
 
@@ -187,7 +211,8 @@ void VerbsPortFabric::take_cm_events(Instant now) {
     if (event.type == RDMA_CM_EVENT_DEVICE_REMOVAL) {
       return lose_device("the RDMA device of " + settings_.address + " was removed");
     }
-    if (event.type == RDMA_CM_EVENT_ADDR_CHANGE && event.id == listener_.get()) {
+    if (event.type == RDMA_CM_EVENT_ADDR_CHANGE && device_ &&
+        event.id == (settings_.direct ? device_->anchor : listener_).get()) {
       return lose_device(settings_.address + " has moved to another interface");
     }
     if (event.type == RDMA_CM_EVENT_CONNECT_REQUEST) {
@@ -272,34 +297,20 @@ void VerbsPortFabric::check_times(Instant now) {
   }
 }
 
-// Round-robin, so that a busy port cannot starve others.
-std::size_t VerbsPortFabric::deliver(std::span<PortEvent> into) {
-  std::size_t count = 0;
-  bool any = true;
-  while (any && count < into.size()) {
-    any = false;
-    for (std::size_t i = 0; i < kMaxPorts && count < into.size(); ++i) {
-      auto& port = ports_.at((first_to_deliver_ + i) % kMaxPorts);
-      const auto event = port ? port->next_event() : std::nullopt;
-      if (!event) continue;
-      into[count++] = *event;
-      any = true;
-    }
-    ++first_to_deliver_;
-  }
-  for (auto& port : ports_) {
-    if (port && port->removed() && port->drained()) port.reset();
-  }
-  return count;
-}
-
 std::size_t VerbsPortFabric::poll(Instant now, std::span<PortEvent> into) {
   if (std::exchange(polled_at_, now) != now) {
     look_for_device(now);
     take_ready(now);
   }
   check_times(now);
-  return deliver(into);
+  return take_events(ports_, first_to_deliver_, into);
+}
+
+std::size_t VerbsPortFabric::poll_completions(Instant now, std::span<PortEvent> into) {
+  for (auto& port : ports_) {
+    if (port) port->take_completions(now);
+  }
+  return take_events(ports_, first_to_deliver_, into);
 }
 
 }  // namespace hapair::ccm

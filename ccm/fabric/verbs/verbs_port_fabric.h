@@ -46,6 +46,8 @@ class VerbsPortFabric final : public PortFabric {
   bool post_send(Instant now, PortId port, OperationId id, std::span<const std::byte> message) override;
   bool post_receive(PortId port, OperationId id, std::span<std::byte> into) override;
   std::size_t poll(Instant now, std::span<PortEvent> into) override;
+  std::size_t poll_completions(Instant now, std::span<PortEvent> into) override;
+  [[nodiscard]] RailRoute route() const override;
   [[nodiscard]] int poll_fd() const override { return epoll_.get(); }
   [[nodiscard]] const PortFabricCounters& counters() const override { return counters_; }
   [[nodiscard]] std::string_view kind() const override { return "verbs"; }
@@ -57,6 +59,7 @@ class VerbsPortFabric final : public PortFabric {
   [[nodiscard]] verbs::PortEnd::Way way();
   void poll_link();
   std::expected<void, std::string> open_device();
+  std::expected<void, std::string> listen(const verbs::PortDevice& device);
   void lose_device(const std::string& why);
   void look_for_device(Instant now);
   void watch(int fd) const;
@@ -65,7 +68,6 @@ class VerbsPortFabric final : public PortFabric {
   void take_cm_events(Instant now);
   void take_request(Instant now, const verbs::CmEvent& event);
   void check_times(Instant now);
-  std::size_t deliver(std::span<PortEvent> into);
 
   VerbsSettings settings_;
   std::optional<Endpoint> local_;

@@ -17,6 +17,7 @@ struct VerbsSettings {
   std::uint8_t retry_count = 3;
   std::uint8_t rail = 0;           // this rail's index on this node; the partner's index may differ
   std::uint8_t traffic_class = 0;  // the IP header's DSCP and ECN byte; 0 keeps the system's default
+  bool direct = false;             // for ports in a consumer's process: no listener
 };
 
 }  // namespace hapair::ccm

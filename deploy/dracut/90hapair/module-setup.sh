@@ -70,6 +70,7 @@ install() {
     case $word in
       config | key) [[ ! -r $name ]] || command install -D -m 600 "$name" "$initdir$name" ;;
       node) echo "$name" >"$initdir/etc/hapair/node" ;; # the image has no host name
+      consumer) inst "${name%% *}" ;;
       provider) hapair_provider "$name" ;;
     esac
   done <<<"$hapair_lines"

@@ -33,7 +33,7 @@ void FabricContract::expect_no_event() {
   EXPECT_EQ(rig_->fabric().poll(clock_.now(), events), 0U);
 }
 
-FabricError FabricContract::connect() {
+FabricError FabricContract::attempt() {
   rig_->fabric().connect(clock_.now());
   const auto event = next_event();
   if (!event) return FabricError::deadline;
@@ -43,11 +43,11 @@ FabricError FabricContract::connect() {
   return event->error;
 }
 
-// The first packets over a link that has just come up may be lost, and a fabric may send its own again only later than
-// an attempt may take.
-FabricError FabricContract::connect_after_heal() {
-  FabricError error = connect();
-  for (int again = 0; again < 3 && error == FabricError::retry_exceeded; ++again) error = connect();
+// An attempt may end without an answer on a busy machine, or on a link that has just come up. ccmd repeats it too.
+FabricError FabricContract::connect() {
+  const Instant end = clock_.now() + kPatience;
+  FabricError error = attempt();
+  while (error == FabricError::retry_exceeded && clock_.now() < end) error = attempt();
   return error;
 }
 
@@ -133,7 +133,7 @@ TEST_P(FabricContract, ConnectsToAStoppedPartner) {
   rig_->start_partner(kMark);
   rig_->stop_partner();
   const bool answers = rig_->traits().connects_when_stopped;
-  EXPECT_EQ(connect(), answers ? FabricError::none : FabricError::retry_exceeded);
+  EXPECT_EQ(answers ? connect() : attempt(), answers ? FabricError::none : FabricError::retry_exceeded);
 }
 
 TEST_P(FabricContract, AKilledPartnerEndsTheConnection) {
@@ -187,17 +187,17 @@ TEST_P(FabricContract, ACutPartnerDoesNotAnswer) {
   EXPECT_EQ(read(page), FabricError::retry_exceeded);
   EXPECT_GT(clock_.now(), posted);
   EXPECT_EQ(next_event()->kind, Kind::lost);
-  EXPECT_EQ(connect(), FabricError::retry_exceeded);
+  EXPECT_EQ(attempt(), FabricError::retry_exceeded);
   rig_->heal();
-  EXPECT_EQ(connect_after_heal(), FabricError::none);
+  EXPECT_EQ(connect(), FabricError::none);
 }
 
 TEST_P(FabricContract, ACutPartnerIsNotToldFromAnAbsentOne) {
   rig_->start_partner(kMark);
   rig_->cut_partner();
-  EXPECT_EQ(connect(), FabricError::retry_exceeded);
+  EXPECT_EQ(attempt(), FabricError::retry_exceeded);
   rig_->kill_partner();
-  EXPECT_EQ(connect(), FabricError::retry_exceeded) << "nobody answers: not even that nobody listens";
+  EXPECT_EQ(attempt(), FabricError::retry_exceeded) << "nobody answers: not even that nobody listens";
 }
 
 TEST_P(FabricContract, ItsOwnLinkDownSaysSoAtOnce) {
@@ -208,7 +208,7 @@ TEST_P(FabricContract, ItsOwnLinkDownSaysSoAtOnce) {
   EXPECT_EQ(next_event()->kind, Kind::lost);
   EXPECT_EQ(connect(), FabricError::link_down);
   rig_->heal();
-  EXPECT_EQ(connect_after_heal(), FabricError::none);
+  EXPECT_EQ(connect(), FabricError::none);
 }
 
 TEST_P(FabricContract, OperationsCompleteOnceAndInTheirOrder) {
@@ -246,7 +246,7 @@ TEST_P(FabricContract, DropCompletesWhatIsOutstandingAndNothingElse) {
   EXPECT_EQ(completed, (std::vector<std::uint64_t>{1, 2}));
   expect_no_event();
   rig_->heal();
-  EXPECT_EQ(connect_after_heal(), FabricError::none);
+  EXPECT_EQ(connect(), FabricError::none);
 }
 
 TEST_P(FabricContract, DropAnswersAnAttemptAsNotConnected) {

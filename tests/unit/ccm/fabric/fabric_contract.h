@@ -61,8 +61,8 @@ class FabricContract : public ::testing::TestWithParam<MakeRig> {
   // Polls until there is an event; nothing after ten seconds.
   std::optional<FabricEvent> next_event();
   void expect_no_event();
-  FabricError connect();  // none: connected
-  FabricError connect_after_heal();
+  FabricError attempt();  // none: connected
+  FabricError connect();  // repeats an attempt that gets no answer
   FabricError read(std::span<std::byte> into);
   FabricError write(std::size_t offset, std::span<const std::byte> from);
   void expect_connected();

@@ -94,6 +94,13 @@ class RawPort {
     }
     return std::nullopt;
   }
+  void take_states() {
+    for (; load(channel().completed) != consumed_; store(channel().consumed, ++consumed_)) {
+      const PortCompletion& entry = channel().completions.at(consumed_ % kCompletionSlots);
+      if (!is_standing(entry)) return;
+      standing_ = entry.standing;
+    }
+  }
   void release() { store(channel().released, ++released_); }
   [[nodiscard]] std::uint64_t message(const PortCompletion& completion) const {
     std::uint64_t id = 0;
@@ -135,6 +142,7 @@ struct HostNode {
   }
   void turn() {
     host->turn(clock.now());
+    (void)host->take_retired();
     while (const auto one = host->next_update()) news.push_back(*one);
   }
   void carry_out(const PortCommand& command) { host->carry_out(clock.now(), command); }
@@ -192,6 +200,7 @@ class TwoPortHosts : public ::testing::Test {
     client.wake = Fd(::dup(made->grant.wake));
     for (std::uint8_t i = 0; i < ports; ++i) {
       client.ports.push_back(std::make_unique<RawPort>(made->grant.memory.at(i), made->grant.control.at(i)));
+      raw_ports_[{life, i}] = client.ports.back().get();
     }
     return client;
   }
@@ -199,6 +208,7 @@ class TwoPortHosts : public ::testing::Test {
     PortCommand out = command(PortCommand::Kind::expose, port, life);
     out.exposure = exposure;
     out.token = port_token(static_cast<std::uint8_t>(exposure));
+    out.standing.partner_life = 1;
     node.carry_out(out);
   }
   // From `node` into the partner's exposure; true once it is up.
@@ -225,7 +235,8 @@ class TwoPortHosts : public ::testing::Test {
     }
   }
   // Both directions of the port that has the same number on both nodes, over exposures that were not used before.
-  void join(PortRef port, std::uint64_t life_a, std::uint64_t life_b, std::uint8_t rights_of_beta = kRights) {
+  void join(PortRef port, std::uint64_t life_a, std::uint64_t life_b, std::uint8_t rights_of_beta = kRights,
+            bool dispatches = true) {
     part(port, life_a, life_b);
     const std::uint32_t at_beta = next_exposure_++;
     const std::uint32_t at_alpha = next_exposure_++;
@@ -235,6 +246,9 @@ class TwoPortHosts : public ::testing::Test {
     ASSERT_TRUE(connect(beta_, port, life_b, at_alpha));
     tell(alpha_, port, life_a, PortStandingState::ready, rights_of_beta);
     tell(beta_, port, life_b, PortStandingState::ready);
+    if (!dispatches) return;
+    for (const std::uint64_t life : {life_a, life_b}) raw_ports_.at({life, port.index})->take_states();
+    turns(10);
   }
 
   void turn() {
@@ -271,6 +285,7 @@ class TwoPortHosts : public ::testing::Test {
   HostNode alpha_{folder_.path(), "alpha", "beta"};
   HostNode beta_{folder_.path(), "beta", "alpha"};
   std::uint32_t next_exposure_ = 1;
+  std::map<std::pair<std::uint64_t, std::uint8_t>, RawPort*> raw_ports_;  // by life and index
 };
 
 }  // namespace hapair::ccm

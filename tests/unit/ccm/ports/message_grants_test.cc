@@ -12,8 +12,23 @@ namespace {
 
 constexpr std::uint64_t kGrantable = kMessageSlots - MessageGrants::kReserved;
 
-MessageGrants opened(std::uint32_t exposure, std::size_t buffers = kMessageSlots) {
-  MessageGrants grants;
+class BothHalves : public MessageGrants {
+ public:
+  [[nodiscard]] MessageGrant grant() const { return credits().offered; }
+  [[nodiscard]] bool worth_telling() const { return sent_.worth_telling(grant()); }
+  [[nodiscard]] bool may_send() const { return sent_.may_send(credits()); }
+  [[nodiscard]] std::uint64_t total_sent() const { return sent_.total(); }
+  void told(const MessageGrant& told) { sent_.told(told); }
+  void unreported() { sent_.told({}); }
+  void reaches(std::uint32_t exposure) { sent_.reaches(exposure); }
+  void sent() { sent_.sent(); }
+
+ private:
+  SentMessages sent_;
+};
+
+BothHalves opened(std::uint32_t exposure, std::size_t buffers = kMessageSlots) {
+  BothHalves grants;
   grants.opened(exposure);
   for (std::size_t i = 0; i < buffers; ++i) grants.buffer_posted();
   return grants;
@@ -22,7 +37,7 @@ MessageGrants opened(std::uint32_t exposure, std::size_t buffers = kMessageSlots
 // ---- what an end grants --------------------------------------------------------------------------------------------
 
 TEST(MessageGrantsOfThisEnd, AreItsBuffersWithoutTheReserve) {
-  const MessageGrants grants = opened(7);
+  const BothHalves grants = opened(7);
   EXPECT_EQ(grants.grant().exposure, 7U);
   EXPECT_EQ(grants.grant().total, kGrantable);
   EXPECT_EQ(opened(7, MessageGrants::kReserved).grant().total, 0U);
@@ -30,7 +45,7 @@ TEST(MessageGrantsOfThisEnd, AreItsBuffersWithoutTheReserve) {
 }
 
 TEST(MessageGrantsOfThisEnd, AreARunningTotalThatAMessageAloneDoesNotRaise) {
-  MessageGrants grants = opened(7);
+  BothHalves grants = opened(7);
   grants.buffer_filled();
   grants.heard(1);
   EXPECT_EQ(grants.grant().total, kGrantable) << "one more was sent, one buffer less is there";
@@ -39,13 +54,13 @@ TEST(MessageGrantsOfThisEnd, AreARunningTotalThatAMessageAloneDoesNotRaise) {
 }
 
 TEST(MessageGrantsOfThisEnd, MakeGoodWhatWasSentAndNeverArrived) {
-  MessageGrants grants = opened(7);
+  BothHalves grants = opened(7);
   grants.heard(5);
   EXPECT_EQ(grants.grant().total, kGrantable + 5) << "five went down with a connection; their buffers are still there";
 }
 
 TEST(MessageGrantsOfThisEnd, AreToldAtOnceOverANewWayAndThenWhenTheyAreWorthAMessage) {
-  MessageGrants grants = opened(7);
+  BothHalves grants = opened(7);
   EXPECT_TRUE(grants.worth_telling());
   grants.told(grants.grant());
   EXPECT_FALSE(grants.worth_telling());
@@ -63,13 +78,13 @@ TEST(MessageGrantsOfThisEnd, AreToldAtOnceOverANewWayAndThenWhenTheyAreWorthAMes
 }
 
 TEST(MessageGrantsOfThisEnd, AreNoneWhileItsMemoryIsClosed) {
-  MessageGrants grants = opened(7);
+  BothHalves grants = opened(7);
   grants.closed();
   EXPECT_FALSE(grants.worth_telling());
 }
 
 TEST(MessageGrantsOfThisEnd, BeginAnewWithTheNextExposure) {
-  MessageGrants grants = opened(7);
+  BothHalves grants = opened(7);
   grants.heard(100);
   const auto before = grants.grant();
   grants.told(before);
@@ -84,43 +99,43 @@ TEST(MessageGrantsOfThisEnd, BeginAnewWithTheNextExposure) {
 // ---- what an end was granted ---------------------------------------------------------------------------------------
 
 TEST(MessageGrantsOfThePartner, AllowSoManyMessagesInAll) {
-  MessageGrants grants;
+  BothHalves grants;
   EXPECT_FALSE(grants.may_send());
   grants.reaches(3);
   EXPECT_FALSE(grants.may_send()) << "nothing was granted yet";
-  grants.granted({3, 2});
+  grants.granted({3, 0, 2});
   for (std::uint64_t i = 0; i < 2; ++i) {
     EXPECT_TRUE(grants.may_send());
     grants.sent();
     EXPECT_EQ(grants.total_sent(), i + 1);
   }
   EXPECT_FALSE(grants.may_send());
-  grants.granted({3, 3});
+  grants.granted({3, 0, 3});
   EXPECT_TRUE(grants.may_send());
 }
 
 TEST(MessageGrantsOfThePartner, DoNotShrink) {
-  MessageGrants grants;
+  BothHalves grants;
   grants.reaches(3);
-  grants.granted({3, 2});
-  grants.granted({3, 1});
+  grants.granted({3, 0, 2});
+  grants.granted({3, 0, 1});
   grants.sent();
   EXPECT_TRUE(grants.may_send());
 }
 
 TEST(MessageGrantsOfThePartner, HoldForOneExposure) {
-  MessageGrants grants;
-  grants.granted({3, 9});
+  BothHalves grants;
+  grants.granted({3, 0, 9});
   grants.reaches(4);
   EXPECT_FALSE(grants.may_send());
-  grants.granted({4, 1});
+  grants.granted({4, 0, 1});
   EXPECT_TRUE(grants.may_send()) << "a grant may come before the connection is up";
 }
 
 TEST(MessageGrantsOfThePartner, CountOnOverANewConnectionIntoTheSameExposure) {
-  MessageGrants grants;
+  BothHalves grants;
   grants.reaches(3);
-  grants.granted({3, 2});
+  grants.granted({3, 0, 2});
   grants.sent();
   grants.sent();
   grants.reaches(3);
@@ -131,13 +146,13 @@ TEST(MessageGrantsOfThePartner, CountOnOverANewConnectionIntoTheSameExposure) {
 }
 
 TEST(MessageGrantsOfThePartner, AreForgottenWithTheExposureTheyCameInBy) {
-  MessageGrants grants = opened(1);
+  BothHalves grants = opened(1);
   grants.reaches(3);
-  grants.granted({3, 1000});
+  grants.granted({3, 0, 1000});
   grants.opened(2);  // the partner's CCM was restarted, and its numbers begin anew
   grants.reaches(3);
   EXPECT_FALSE(grants.may_send());
-  grants.granted({3, 1000});
+  grants.granted({3, 0, 1000});
   grants.closed();
   EXPECT_FALSE(grants.may_send());
 }
@@ -147,13 +162,13 @@ TEST(MessageGrantsOfThePartner, AreForgottenWithTheExposureTheyCameInBy) {
 
 struct Message {
   bool data = false;
-  MessageGrants::Grant grant;
+  MessageGrant grant;
   std::uint64_t sent = 0;
 };
 
 // An end with its client, and its way to the other.
 struct End {
-  MessageGrants grants;
+  BothHalves grants;
   std::uint32_t exposure = 0;
   std::uint64_t posted = 0;    // buffers, those that hold a message which was not looked at yet among them
   std::uint64_t unread = 0;    // messages that the client holds

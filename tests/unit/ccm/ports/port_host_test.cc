@@ -275,6 +275,54 @@ TEST_F(ReadyPort, AConnectionThatIsLostAndMadeAnewIntoTheSameExposureOverrunsNoB
   }
 }
 
+// ---- order of events
+
+TEST_F(ReadyPort, ARefusalAndANewStateWaitForEarlierOperations) {
+  a().send(1, 0);
+  alpha_.turn();  // beta has not taken the message, so it stays outstanding
+  a().send(2, 1);
+  tell(alpha_, kPort, 11, PortStandingState::connecting);
+  const std::uint32_t before = completed(a());
+  for (int i = 0; i < 5; ++i) alpha_.turn();
+  EXPECT_EQ(completed(a()), before);
+  expect_result(a(), 1, PortResult::done);
+  expect_result(a(), 2, PortResult::not_ready);
+  settle();
+  EXPECT_EQ(a().channel().completions.at(before + 2).kind, std::to_underlying(PortCompletionKind::standing));
+}
+
+TEST_F(ReadyPort, AMessageIsDeliveredWhileTheReverseConnectionIsDown) {
+  tell(beta_, kPort, 22, PortStandingState::connecting);
+  a().send(1, 0);
+  expect_result(a(), 1, PortResult::done);
+  tell(beta_, kPort, 22, PortStandingState::waiting);
+  EXPECT_EQ(b().message(completion_of(b())), 1U);
+}
+
+TEST_F(TwoPortHosts, NothingIsWrittenBeforeTheReceiverHasDispatchedReady) {
+  auto sender = create(alpha_, 0, 11);
+  auto receiver = create(beta_, 0, 22);
+  join(kPort, 11, 22, kRights, false);
+  sender.port().memory()[0] = std::byte{7};
+  sender.port().write(1, 0, 0, 1);
+  turns(50);
+  EXPECT_FALSE(sender.port().next());
+  EXPECT_EQ(receiver.port().memory()[0], std::byte{0});
+  receiver.port().take_states();
+  expect_result(sender.port(), 1, PortResult::done);
+  EXPECT_EQ(receiver.port().memory()[0], std::byte{7});
+}
+
+TEST_F(TwoPortHosts, AReleasedProgramThatNeverDispatchesStillGetsWrites) {
+  auto sender = create(alpha_, 0, 11);
+  auto receiver = create(beta_, 0, 22);
+  join(kPort, 11, 22, kRights, false);
+  sender.port().write(1, 0, 0, 1);
+  turn();
+  beta_.host->turn(beta_.clock.now() + std::chrono::seconds(5));
+  expect_result(sender.port(), 1, PortResult::done);
+}
+
 // ---- ends ----------------------------------------------------------------------------------------------------------
 
 TEST_F(ReadyPort, IsDestroyedWhileOperationsAreOutstanding) {
@@ -334,7 +382,6 @@ TEST_F(ReadyPort, AKickThatTheClientStillHoldsDoesNotKeepTheThreadAwakeAfterItsE
   std::array<epoll_event, 4> events{};
   ASSERT_EQ(::write(alpha_client_.kick.get(), &kOne, sizeof kOne), static_cast<ssize_t>(sizeof kOne));
   ASSERT_EQ(::epoll_wait(alpha_.epoll.get(), events.data(), 4, 0), 1);
-  alpha_.host->kicked(events[0].data.fd);
   EXPECT_EQ(::epoll_wait(alpha_.epoll.get(), events.data(), 4, 0), 0);
   destroy(alpha_, 11);
   ASSERT_EQ(::write(alpha_client_.kick.get(), &kOne, sizeof kOne), static_cast<ssize_t>(sizeof kOne));

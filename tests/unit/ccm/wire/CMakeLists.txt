@@ -1,1 +1,1 @@
-hapair_test(wire_test SOURCES beat_datagram_test.cc connect_data_test.cc key_file_test.cc status_page_test.cc mailbox_page_test.cc notice_test.cc observation_test.cc ownership_slot_test.cc page_news_test.cc session_block_test.cc LINKS hapair_ccm_wire LABELS unit)
+hapair_test(wire_test SOURCES beat_datagram_test.cc connect_data_test.cc key_file_test.cc status_page_test.cc mailbox_page_test.cc memory_label_test.cc notice_test.cc observation_test.cc ownership_slot_test.cc page_news_test.cc session_block_test.cc LINKS hapair_ccm_wire LABELS unit)

@@ -39,6 +39,32 @@ Bytes take_output(Stream& stream) {
   return all;
 }
 
+TEST(BorrowingStream, SendsTheSameBytesAsOneThatCopies) {
+  Bytes payload(700'001);
+  std::ranges::generate(payload, [random = std::minstd_rand(1)]() mutable { return static_cast<std::byte>(random()); });
+  const auto output = [&](bool borrows, std::size_t step) {
+    Stream stream(std::size_t{60} * 1024);
+    stream.begin({.regions = {}, .borrows = borrows});
+    for (const std::size_t bytes : {payload.size(), std::size_t{5}, std::size_t{8193}, std::size_t{61'441}})
+      EXPECT_TRUE(
+          stream.post_write(OperationId(bytes), {kWritable, 0}, {kReadable, 0}, std::span(payload).first(bytes)));
+    Bytes all;
+    Stream::Pieces pieces;
+    while (const std::size_t count = stream.gather(pieces)) {
+      const std::size_t before = all.size();
+      for (const iovec& piece : std::span(pieces).first(count)) {
+        const auto* first = static_cast<const std::byte*>(piece.iov_base);
+        all.insert(all.end(), first, first + std::min(piece.iov_len, before + step - all.size()));
+      }
+      stream.sent(all.size() - before);
+    }
+    return all;
+  };
+  const Bytes copied = output(false, 1'000'000);
+  EXPECT_GT(copied.size(), payload.size());
+  for (const std::size_t step : {13U, 61'456U, 100'003U, 1'000'000U}) EXPECT_TRUE(output(true, step) == copied) << step;
+}
+
 // A stream that serves a page to read and a page to write.
 class Serving : public ::testing::Test {
  protected:
