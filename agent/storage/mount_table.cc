@@ -8,7 +8,15 @@
 namespace hapair::agent {
 namespace {
 
-// The kernel writes white space and backslashes as three octal digits.
+// The kernel leaves these in a name, where they would separate fields.
+std::string with_escaped_controls(std::string line) {
+  for (std::size_t at = 0; (at = line.find_first_of("\v\f\r", at)) != std::string::npos;)
+    line.replace(at, 1, line[at] == '\v' ? "\\013" : line[at] == '\f' ? "\\014" : "\\015");
+  return line;
+}
+
+}  // namespace
+
 std::string unescaped_field(std::string_view field) {
   constexpr int kOctal = 8;
   std::string text;
@@ -21,15 +29,6 @@ std::string unescaped_field(std::string_view field) {
   }
   return text;
 }
-
-// The kernel leaves these in a name, where they would separate fields.
-std::string with_escaped_controls(std::string line) {
-  for (std::size_t at = 0; (at = line.find_first_of("\v\f\r", at)) != std::string::npos;)
-    line.replace(at, 1, line[at] == '\v' ? "\\013" : line[at] == '\f' ? "\\014" : "\\015");
-  return line;
-}
-
-}  // namespace
 
 std::optional<BlockDevice> MountEntry::device() const {
   if (!number.starts_with("0:")) return BlockDevice::with_number(BlockDevice::number_in(number));
@@ -44,7 +43,7 @@ std::vector<MountEntry> read_mount_table(const std::string& process, const std::
     std::istringstream fields(with_escaped_controls(line));
     std::string skipped;
     MountEntry mount;
-    fields >> mount.id >> skipped >> mount.number >> skipped >> mount.point >> mount.options;
+    fields >> mount.id >> mount.parent_id >> mount.number >> skipped >> mount.point >> mount.options;
     while (fields >> skipped && skipped != "-") {
       if (skipped.starts_with("shared:")) mount.peer_group = skipped;
     }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agent/storage/block_device.h"
@@ -19,9 +20,13 @@ struct MountEntry {
   std::string options{};
   std::string super_options{};
   std::string peer_group{};  // "shared:7"; an unmount below one peer also happens below the others
+  std::uint64_t parent_id = 0;
 
   [[nodiscard]] std::optional<BlockDevice> device() const;
 };
+
+// The kernel's tables have white space and backslashes as three octal digits.
+std::string unescaped_field(std::string_view field);
 
 // Lists the mounts, oldest first. `process` is a PID or "self".
 std::vector<MountEntry> read_mount_table(const std::string& process = "self", const std::string& proc = "/proc");

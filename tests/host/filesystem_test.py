@@ -220,6 +220,40 @@ class OtherNamespaces(WithDisk):
         run("fsfreeze", "--freeze", self.point)
         self.expect_free_after_stop()
 
+    def test_a_stop_turns_off_a_swap_file(self):
+        self.must("start")
+        run("fallocate", "--length=1M", self.point / "swap")
+        run("mkswap", self.point / "swap")
+        run("swapon", self.point / "swap")
+        self.addCleanup(subprocess.run, ["swapoff", self.point / "swap"], capture_output=True)
+        self.expect_free_after_stop()
+
+    def test_a_stop_unmounts_an_older_mount_that_was_moved_onto_the_pool(self):
+        run("mount", "--make-private", self.folder)
+        run("mount", "-t", "tmpfs", "older", self.folder / "other")
+        self.must("start")
+        run("mount", "--mkdir", "--move", self.folder / "other", self.point / "moved")
+        self.expect_free_after_stop()
+
+    def test_a_mount_above_the_pool_is_reported_and_stays(self):
+        self.settings["directory"] = str(point := self.folder / "other/pool")
+        self.must("start")
+        user = self.start_user(f"os.chdir('{point}')")
+        run("mount", "-t", "tmpfs", "cover", point.parent)
+        run("mount", "--mkdir", "-t", "tmpfs", "namesake", point)
+        self.assertEqual(self.act("monitor"), DEGRADED)
+        self.expect_free_after_stop(ended=[user])
+        self.assertEqual(run("findmnt", "--noheadings", "--output=SOURCE", point), "namesake")
+
+    def test_a_leftover_bind_mount_is_removed_only_after_a_start_on_this_node(self):
+        self.must("start")
+        run("mount", "--bind", self.point, self.folder / "other")
+        run("umount", self.point)
+        self.must("stop")
+        self.assertTrue((self.folder / "other").is_mount())
+        self.settings["CRM_meta_started"] = "yes"
+        self.expect_free_after_stop()
+
     def test_a_stop_releases_an_image_that_is_mounted_elsewhere(self):
         self.must("start")
         run("mkfs.ext4", "-q", self.point / "image", "4M")

@@ -90,7 +90,8 @@ class Filesystem final : public ResourceType {
     return device.starts_with("/dev/") ? Usages{{Usage::Kind::name, "disk " + device}} : Usages();
   }
   Lines early_modules(const ResourceConfig& resource) const override { return {resource.parameter("fstype")}; }
-  // A start adds the option sync if a server needs it. The rest corrects two faults of Debian's agent.
+  // A start adds the option sync if a server needs it. A stop learns whether the disk was mounted here for the pool, in
+  // case only a bind mount is left. The rest corrects two faults of Debian's agent.
   //
   //  - Debian 13's agent compares the mounted device with the one that `device` leads to now. If a link has moved to
   //    another path of the disk, a monitor fails, and a stop does not unmount. So hapair passes the mounted device.
@@ -109,6 +110,8 @@ class Filesystem final : public ResourceType {
     if (const std::string given = resource.parameter("options");
         action == ResourceAction::start && must_be_synchronous(resource, pools, resolver))
       corrections.emplace_back("options", given.empty() ? "sync" : given + ",sync");
+    if (action == ResourceAction::stop && resource.provider == "hapair" && named && recorded.contains(named->id()))
+      corrections.emplace_back("CRM_meta_started", "yes");
     if (!used) return corrections;
     const bool same_disk = named && resolver.locations_of(*named) == resolver.locations_of(*used);
     if (named != used && (same_disk || recorded.contains(used->id())) && resource.parameter("device").starts_with('/'))

@@ -5,6 +5,8 @@
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/swap.h>
+#include <fstream>
 #include "agent/types/files/settings.h"
 #include "agent/types/filesystem/mount_copies.h"
 #include "ccm/base/fd.h"
@@ -35,6 +37,14 @@ void release_loop_images(const agent::MountEntry& busy, Eviction& eviction) {
     MountCopies(device.display_name(), "", {}).free_disk(eviction);
     // While it is open, the kernel defers this until the last close.
     ::ioctl(Fd(::open(loop.display_name().c_str(), O_RDONLY | O_CLOEXEC)).get(), LOOP_CLR_FD, 0);
+  }
+}
+
+void release_swap_files(const agent::MountEntry& busy) {
+  std::ifstream table("/proc/swaps");
+  for (std::string line; std::getline(table, line);) {
+    const std::string path = agent::unescaped_field(std::string_view(line).substr(0, line.find_first_of(" \t")));
+    if (lies_in(path, busy.point)) ::swapoff(path.c_str());
   }
 }
 

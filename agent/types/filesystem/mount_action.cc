@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <iterator>
 #include <memory>
 #include <tuple>
 #include "agent/base/os/text.h"
@@ -19,6 +20,7 @@
 #include "agent/types/filesystem/mount_checks.h"
 #include "agent/types/filesystem/mount_copies.h"
 #include "agent/types/filesystem/mount_point.h"
+#include "agent/types/filesystem/mount_tree.h"
 #include "ccm/base/time.h"
 
 namespace hapair::files {
@@ -67,7 +69,8 @@ class PoolMount {
       : device_(settings("device")),
         directory_(settings("directory")),
         type_(settings("fstype")),
-        options_(settings("options")) {
+        options_(settings("options")),
+        was_started_(!settings("CRM_meta_started").empty()) {
     constexpr int kDefaultTimeoutMs = 60'000;
     deadline_ = clock_.now() +
                 milliseconds(parse_number<int>(settings("CRM_meta_timeout")).value_or(kDefaultTimeoutMs)) * 3 / 4;
@@ -113,6 +116,8 @@ class PoolMount {
   OcfResult monitor() const {
     const std::vector<agent::MountEntry> mounts = own_mounts();
     if (mounts.empty()) return {OcfCode::not_running};
+    if (is_covered(mounts.back()))
+      return {OcfCode::degraded, "a file system on a folder above " + directory_ + " hides it; unmount that one"};
     if (!mounts.back().type.starts_with("ext") || !is_marked_with_errors(device_)) return {};
     return {OcfCode::degraded, "the file system has errors; stop the pool, and run: e2fsck -f " + device_};
   }
@@ -121,7 +126,7 @@ class PoolMount {
   OcfResult stop() const {
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
     MountCopies copies(device_, real_mount_point(directory_), own_mounts());
-    if (const auto mounts = own_mounts(); !mounts.empty()) thaw(mounts.back());
+    if (const auto mounts = own_mounts(); !mounts.empty() && !is_covered(mounts.back())) thaw(mounts.back());
     Eviction eviction;
     if (OcfResult unmounted = unmount(copies, eviction); !unmounted.ok()) return unmounted;
     while (copies.free_disk(eviction)) {
@@ -166,13 +171,18 @@ class PoolMount {
     int waves = 0;
     for (auto mounts = own_mounts(); !mounts.empty(); mounts = own_mounts()) {
       leave_outside_peers(mounts);
-      const auto busy = std::ranges::find_if(
-          mounts, [](const agent::MountEntry& mount) { return ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW) != 0; });
+      const auto busy = std::ranges::find_if(mounts, [](const agent::MountEntry& mount) {
+        return is_covered(mount) || ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW) != 0;
+      });
       if (busy == mounts.end()) continue;
-      const std::string problem = errno_text("cannot unmount " + busy->point);
-      if (clock_.now() >= search_at) {
+      std::string problem = errno_text("cannot unmount " + busy->point);
+      if (is_covered(*busy)) {
+        problem = "another file system covers " + busy->point + "; unmount that one";
+        detach_covered(*busy);
+      } else if (clock_.now() >= search_at) {
         if (eviction.signal(copies.users({busy, mounts.end()})) && ++waves > kMostWaves) detach(*busy);
         release_loop_images(*busy, eviction);
+        release_swap_files(*busy);
         search_at = clock_.now() + kSearchInterval;
       }
       if (!pause()) return result_of(problem);
@@ -196,14 +206,14 @@ class PoolMount {
       const std::optional<agent::BlockDevice> mounted = mount.device();
       return named && mounted ? mounted == named : mount.type == type_ || type_ == "auto";
     });
-    std::vector<agent::MountEntry> mounts;
-    for (auto each = own; each != table.end(); ++each) {
-      // Other subvolumes of Btrfs may be other resources.
-      if (each == own || (each->number == own->number && !own->number.starts_with("0:")) ||
-          std::ranges::any_of(mounts, [&each](const auto& above) { return lies_in(each->point, above.point); }))
-        mounts.insert(mounts.begin(), *each);
-    }
-    return mounts;
+    std::vector<agent::MountEntry> tops;
+    if (own != table.end()) tops.push_back(*own);
+    const std::string number = own != table.end() ? own->number : was_started_ && named ? named->attribute("dev") : "";
+    // Other subvolumes of Btrfs may be other resources.
+    std::ranges::copy_if(table, std::back_inserter(tops), [&](const agent::MountEntry& mount) {
+      return mount.number == number && !number.starts_with("0:") && (own == table.end() || mount.id != own->id);
+    });
+    return with_mounts_below(tops, table);
   }
 
   // If something has kept the disk open, this node still has blocks from before the partner wrote to it.
@@ -250,6 +260,7 @@ class PoolMount {
   std::string directory_;
   std::string type_;
   std::string options_;
+  bool was_started_;  // on this node, so all mounts of the disk belong to the pool
   SystemClock clock_;
   Instant deadline_;
 };
