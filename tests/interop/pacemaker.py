@@ -99,7 +99,12 @@ class Story:
         def named():
             texts = iter(told())
             return all(any(part in text for text in texts) for part in expected)
-        self.wait("hapair why names what Pacemaker decided", named, 20)
+        try:
+            self.wait("hapair why names what Pacemaker decided", named)
+        except WorldError as error:
+            logged = [f"{record['when_ns']} {record['text']}" for record in self.cluster.records(node)
+                      if record["kind"].startswith("pacemaker-") and record["when_ns"] >= since_ns]
+            raise WorldError(f"{error}\nwhy {decision}: {told()}\nlogged: {logged}") from None
         self.expect(named(), f"hapair why {decision} on {node} has Pacemaker's own steps: {'; '.join(told())}")
 
     # --- the cases ---

@@ -63,11 +63,13 @@ struct ClusterShare {
   std::string boot;
   std::int64_t from_ns = 0;
   std::int64_t before_ns = 0;
-  std::vector<std::string> pools;  // empty: all
+  std::int64_t pools_before_ns = 0;  // the end for events of a pool
+  std::vector<std::string> pools;    // empty: all
 
   [[nodiscard]] bool has(const RecordEntry& record) const {
     if (!is_clusters(record) || record.boot_id() != boot) return false;
-    if (record.when_ns() < from_ns || record.when_ns() >= before_ns) return false;
+    const std::int64_t end_ns = record.pool().empty() ? before_ns : pools_before_ns;
+    if (record.when_ns() < from_ns || record.when_ns() >= end_ns) return false;
     return record.pool().empty() || pools.empty() || std::ranges::find(pools, record.pool()) != pools.end();
   }
 };
@@ -86,6 +88,18 @@ std::int64_t not_alive_since(const RecordsReply& records, const std::string& boo
   return std::max(since_ns, at_ns - kLongestCauseNs);
 }
 
+// When Pacemaker lost the node that it still misses at `at_ns`, or else `at_ns`. A rebooted partner is alive to hapair
+// before it rejoins the cluster, and Corosync can lose a partner that hapair still sees.
+std::int64_t lost_since(const RecordsReply& records, const std::string& boot, std::int64_t at_ns) {
+  const RecordEntry* last = nullptr;
+  for (const RecordEntry& record : records.records()) {
+    if (record.kind() != event_kind::kPacemakerNode || record.boot_id() != boot || record.when_ns() > at_ns) continue;
+    if (last == nullptr || record.when_ns() >= last->when_ns()) last = &record;
+  }
+  if (last == nullptr || field_of(*last, "desc") != "lost") return at_ns;
+  return std::max(last->when_ns(), at_ns - kLongestCauseNs);
+}
+
 // `own` are the decision's events in time order.
 ClusterShare cluster_share(const RecordsReply& records, const std::vector<const RecordEntry*>& own) {
   ClusterShare share{.boot = own.front()->boot_id(), .pools = {}};
@@ -99,15 +113,22 @@ ClusterShare cluster_share(const RecordsReply& records, const std::vector<const 
   const std::int64_t first_ns = own.front()->when_ns();
   const std::int64_t last_ns = own.back()->when_ns();
   const bool returned = verdict != own.end() && field_of(**verdict, "verdict") == heartbeat::Verdict::alive;
-  share.from_ns = returned ? first_ns : not_alive_since(records, share.boot, first_ns);
+  share.from_ns =
+      returned ? first_ns
+               : std::min(not_alive_since(records, share.boot, first_ns), lost_since(records, share.boot, first_ns));
   share.before_ns = last_ns + (verdict == own.end() ? kPoolTailNs : kVerdictTailNs);
+  share.pools_before_ns = share.before_ns;
   for (const RecordEntry& record : records.records()) {
     if (record.boot_id() != share.boot || record.when_ns() <= last_ns) continue;
     if (record.decision() == 0 || record.decision() == own.front()->decision()) continue;
     const bool of_pools = std::ranges::find(share.pools, record.pool()) != share.pools.end();
     const bool moves = record.kind() == event_kind::kCommand || record.kind() == event_kind::kPoolState;
-    if (record.kind() == event_kind::kVerdict || (of_pools && moves))
-      share.before_ns = std::min(share.before_ns, record.when_ns());
+    const bool new_verdict = record.kind() == event_kind::kVerdict;
+    if (new_verdict || (of_pools && moves)) share.before_ns = std::min(share.before_ns, record.when_ns());
+    // Pacemaker reports an action after it has ended, and the partner's state may change in between.
+    if ((new_verdict && verdict != own.end()) || (of_pools && moves)) {
+      share.pools_before_ns = std::min(share.pools_before_ns, record.when_ns());
+    }
   }
   return share;
 }

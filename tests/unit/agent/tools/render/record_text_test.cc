@@ -140,6 +140,26 @@ TEST(Why, LeavesToOtherDecisionsWhatPacemakerDecidedForThem) {
   EXPECT_EQ(why_text(reply, 0, {}), "") << "what is of no decision is none";
 }
 
+TEST(Why, KeepsPacemakersStepsWhenThePartnerReturnsDuringAPromotion) {
+  // Before the promotion's command, and between the pool's start and Pacemaker's report of it.
+  for (const double returned_ms : {2050.0, 2920.0}) {
+    RecordsReply reply;
+    reply.set_node("alpha");
+    for (const RecordsReply original = a_promotion(); RecordEntry entry : original.records()) {
+      if (entry.text().ends_with("is a member")) continue;
+      if (entry.decision() == 9)
+        entry = record(returned_ms, "notice", "verdict", 9, "beta is alive", {{"verdict", "alive"}});
+      if (entry.text().ends_with("lost")) {
+        auto& desc = *entry.add_fields();
+        desc.set_name("desc");
+        desc.set_value("lost");
+      }
+      *reply.add_records() = entry;
+    }
+    EXPECT_EQ(why_text(reply, 8, {}), why_text(a_promotion(), 8, {})) << returned_ms;
+  }
+}
+
 TEST(Why, GoesBackFiveMinutesAndNoFurther) {
   RecordsReply reply = a_promotion();
   RecordEntry late =
