@@ -14,10 +14,7 @@ namespace {
 
 bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
 
-// Adds every possible proof that the partner has stopped.
-void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
-  steps.push_back(
-      {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
+Duration all_fence_rounds(const AgentConfig& config) {
   Duration round{};
   for (const FenceDeviceConfig& device : config.fencing.devices) {
     if (is_poison(device)) {
@@ -27,6 +24,20 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
     }
     round += device.delay + (preempts_disks(device) ? 2 : 3) * device.timeout;  // status, off, status
   }
+  return config.fencing.attempts * round + (config.fencing.attempts - 1) * config.fencing.retry;
+}
+
+// In the worst case, the resources start in sequence.
+Duration longest_start(const PoolConfig& pool) {
+  Duration start{};
+  for (const ResourceConfig& resource : pool.resources) start += resource.start_timeout;
+  return start;
+}
+
+// Adds every possible proof that the partner has stopped.
+void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
+  steps.push_back(
+      {"without proof: it stays silent for takeover.silence_ms", silence_timeout(config) - config.takeover.hold});
   const std::string devices = device_names(config);
   const auto wait = lease_wait(config);
   if (!devices.empty()) {
@@ -37,7 +48,7 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
       steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
     }
     steps.push_back({fmt::format("{} confirms the fence (retried with backoff after {} rounds)", devices, rounds),
-                     rounds * round + (rounds - 1) * config.fencing.retry});
+                     all_fence_rounds(config)});
   }
   if (wait) {
     // Fencing and the wait for the lease run in parallel, and the first proof counts.
@@ -78,16 +89,31 @@ std::vector<TimelineStep> takeover_timeline(const AgentConfig& given) {
   Duration longest{};
   std::string which;
   for (const PoolConfig& pool : config.pools) {
-    // In the worst case, the resources start in sequence.
-    Duration start{};
-    for (const ResourceConfig& resource : pool.resources) start += resource.start_timeout;
-    if (start > longest) {
+    if (const Duration start = longest_start(pool); start > longest) {
       longest = start;
       which = pool.name.text();
     }
   }
   steps.push_back({fmt::format("the resources start (limited by their timeouts, {})", which), longest});
   return steps;
+}
+
+// A lease expires even if no fence device answers.
+LongestTakeover longest_takeover(const AgentConfig& given, const PoolConfig& pool) {
+  const AgentConfig config = with_usable_devices(given);
+  LongestTakeover longest{silent_after(config) + longest_start(pool)};
+  if (config.arbiter == ArbiterKind::pacemaker) return {longest.time, "Pacemaker's fence"};
+  longest.time += silence_timeout(config);
+  if (const auto wait = lease_wait(config)) {
+    longest.time += *wait;
+    if (config.arbiter == ArbiterKind::corosync) longest.unknown = "Corosync's new quorum";
+  } else if (!device_names(config).empty()) {
+    longest.time += losers_delay(config) + all_fence_rounds(config);
+  } else {
+    longest.unknown = "an operator's confirmation";
+  }
+  if (!config.takeover.automatic) longest.unknown = "an operator's command";
+  return longest;
 }
 
 }  // namespace hapair::agent

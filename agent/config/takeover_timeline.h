@@ -17,4 +17,12 @@ struct TimelineStep {
 // The takeover from a dead partner, for the slowest pool.
 std::vector<TimelineStep> takeover_timeline(const AgentConfig& given);
 
+struct LongestTakeover {
+  Duration time{};
+  std::string unknown{};  // what takes a further time that the configuration does not limit
+};
+// From a node's failure until the pool is served again, if every step uses up its timeout. It holds for either node,
+// provided that both have these settings.
+LongestTakeover longest_takeover(const AgentConfig& given, const PoolConfig& pool);
+
 }  // namespace hapair::agent

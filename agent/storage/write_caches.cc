@@ -35,7 +35,6 @@ CacheRisk CacheSearch::of_datasets(const std::string& directory) {
 CacheRisk CacheSearch::of_unflushed(const std::string& directory) {
   const MountEntry* mount = directory.empty() ? nullptr : resolver_.mount_at(directory);
   if (mount == nullptr || !mount->device()) return of_mount(mount, CacheUse::unflushed_tree);
-  // Samba's syncops:onmeta is no remedy, because version 4.17 flushes only a share's top folder.
   if (mount->type == "btrfs")
     return CacheFinding{directory +
                         " is on Btrfs, which saves renames, removals and new folders late; use XFS, ext4 or ZFS"};

@@ -16,24 +16,28 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
           address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
           filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
+          setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc
   LINKS PkgConfig::SODIUM nlohmann_json::nlohmann_json
   PUBLIC_LINKS hapair_agent_address hapair_agent_drbd hapair_agent_types)
 
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
   SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
-          nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc smb/samba_config.cc smb/smb_settings.cc
+          nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc nfs/nfs_versions.cc
+          smb/samba_config.cc smb/samba_rules.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount blkid)
+pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
   SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
-          filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/other_namespaces.cc nfs/live_exports.cc nfs/nfs_server.cc
+          filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/mount_tree.cc filesystem/other_namespaces.cc
+          nfs/client_records.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc zfs/dataset_copies.cc
-  LINKS PkgConfig::MOUNT fmt::fmt
+  LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)
 # Each monitor starts it, so it loads only the libraries that it calls.
@@ -41,7 +45,8 @@ target_link_options(hapair-files PRIVATE -Wl,--as-needed)
 
 hapair_library(hapair_agent_block UNITY
   SOURCES block/backing_disks.cc block/configfs.cc block/target_settings.cc iscsi/chap_file.cc iscsi/lio_target.cc
-          block/client_volumes.cc block/port_eviction.cc nvme/nvme_target.cc
+          block/client_volumes.cc iscsi/copy_keeper.cc iscsi/registrations.cc iscsi/reservation_folder.cc
+          iscsi/stuck_logins.cc nvme/nvme_target.cc
   LINKS fmt::fmt hapair_agent_os Threads::Threads
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_ccm_base)
 hapair_program(hapair-block IN agent/block SOURCES block/program/main.cc LINKS hapair_agent_block)

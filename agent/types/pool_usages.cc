@@ -75,4 +75,17 @@ std::vector<VolatileCache> find_volatile_caches(const PoolList& pools, const Too
   return caches;
 }
 
+Usages data_usages(const PoolConfig& pool) {
+  Usages usages = usages_in({pool});
+  for (const ResourceConfig& target : pool.resources) {
+    const std::string state = type_of(target).traits.serves_blocks ? type_of(target).synchronous_folder(target) : "";
+    if (state.empty()) continue;
+    for (const ResourceConfig& mount : pool.resources) {
+      if (mount.parameter(type_of(mount).traits.mount_parameter) != state) continue;
+      for (const Usage& usage : usages_of(mount)) std::erase(usages, usage);
+    }
+  }
+  return usages;
+}
+
 }  // namespace hapair::agent

@@ -31,5 +31,7 @@ struct VolatileCache {
   std::vector<std::string> command{};  // the remedy, if it is one command
 };
 std::vector<VolatileCache> find_volatile_caches(const PoolList& pools, const ToolReports& reports);
+// Without the file system in which a block target keeps its own state.
+Usages data_usages(const PoolConfig& pool);
 
 }  // namespace hapair::agent

@@ -32,10 +32,10 @@ class WithAgents(unittest.TestCase):
         (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
         self.file = Path(self.files.folder, "etc/hapair.json")
 
-    def init(self, *pools, code=0):
+    def init(self, *pools, code=0, more=()):
         options = [word for i, pool in enumerate(pools) for word in ("--pool", f"name=Pool_{i},home=alpha,{pool}")]
         done = self.files.run("init", "--force", "--json", "--dir", self.file.parent, "--node", "alpha", "--partner",
-                              "beta", "--link", "127.0.0.1=127.0.0.2", *options, stdin=subprocess.DEVNULL)
+                              "beta", "--link", "127.0.0.1=127.0.0.2", *more, *options, stdin=subprocess.DEVNULL)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return json.loads(done.stdout)
 

@@ -263,13 +263,48 @@ class Rehearsals(WithPair):
         self.wait_health("the disk /run/disks/p5 does not exist")
 
 
-class Btrfs(WithPair):
-    def test_health_says_that_changes_of_names_can_be_lost(self):
+class Settings(WithPair):
+    def effective(self, name, *sections):
+        return [self.pair.shell("alpha", "hapair pool exec office -- testparm --suppress-prompt "
+                                f"--section-name={section} --parameter-name='{name}' 2>/dev/null").strip()
+                for section in sections]
+
+    def test_an_include_keeps_the_modules_and_cannot_allow_write_caching(self):
         pair = self.pair
-        pool = [word.replace("ext4", "btrfs") for word in pair.pool("office", "alpha", 10)]
+        for node in ("alpha", "beta"):
+            pair.shell(node, "printf '%s\\n' 'VFS Objects = recycle' 'oplocks = yes' '[own]' 'path = /var/lib/office' "
+                       "'vfs objects = catia' 'oplocks = yes' '[plain]' 'path = /var/lib/office' >/etc/more.conf")
+        self.set_up(pair.pool("office", "alpha", 10))
+        self.assertEqual(self.effective("oplocks", "office"), ["No"])
+        pair.set_parameters("office", include="/etc/more.conf").check_returncode()
+        self.assertEqual(self.effective("vfs objects", "office", "own", "plain"),
+                         [f"{module} acl_xattr syncops" for module in ("recycle", "catia", "recycle")])
+        self.assertEqual(self.effective("oplocks", "office", "own", "plain"), ["No"] * 3)
+        pair.set_parameters("office", durable=False).check_returncode()
+        self.assertEqual(self.effective("oplocks", "office", "own"), ["Yes"] * 2)
+
+    def test_a_named_stream_of_a_mac_survives_a_power_loss(self):
+        pair = self.pair
+        self.set_up(pair.pool("office", "alpha", 10, "macs=true"))
+        pair.set_password("alpha", "office")
+        self.assertEqual(self.effective("vfs objects", "office"), ["fruit streams_xattr acl_xattr syncops"])
+        said = pair.smbclient(f"{OFFICE}/office", "put /etc/passwd file; put /etc/shells file:tag")
+        self.assertNotIn("NT_STATUS", said)
+        pair.cut_power("alpha", "office")
+        self.assertIn("/bin/sh", pair.smbclient(f"{OFFICE}/office", "get file:tag -"))
+
+
+class Btrfs(WithPair):
+    def test_durable_shares_are_refused_and_an_existing_pool_is_reported(self):
+        pair = self.pair
+        pool = pair.pool("office", "alpha", 10)
         pair.shell("alpha", "mkfs.btrfs --quiet --force --mixed /run/disks/office")
-        pair.set_up(pool)
+        self.set_up([word.replace("ext4", "auto") for word in pool])
         pair.wait_health("alpha", "can lose acknowledged writes when its node fails: /var/lib/office is on Btrfs")
+        pair.shell("alpha", """sed -i 's/"fstype": "auto"/"fstype": "btrfs"/' /etc/hapair/hapair.json""")
+        refused = pair.run("alpha", "hapair", "check")
+        self.assertEqual(refused.returncode, 78)
+        self.assertIn("/var/lib/office is on Btrfs, which can lose", " ".join(refused.stderr.split()))
 
 
 class Names(WithPair):

@@ -17,6 +17,7 @@ DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off take
                 "repair": "survivor"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
+CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load", "fencing": "fencing"}
 CHAOS_SEEDS = {"": (2, 3, 4, 5), "linux-image-6.12-amd64": (1, 6, 7, 8)}  # by kernel
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
@@ -47,6 +48,10 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         vm("vm-spoilers", "what health says about a spoiled standby or owner", "spoilers"),
+        *in_parts("vm-clients", "outside tools", "clients", "--case", CLIENTS),
+        vm("vm-write-log", "the client library's example, from the initramfs on", "write-log",
+           "write-log --fabric iwarp --initramfs dracut"),
+        vm("vm-direct-writes", "a direct write makes no system call in the library", "figures --calls"),
         *failures,
         *in_parts("vm-drbd", "pools on DRBD", "drbd --setup plain", "--case", DRBD),
         *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),

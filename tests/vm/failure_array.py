@@ -69,6 +69,10 @@ def log_in_again(pair, owner, disk):
     owner.must(f"echo running >/sys/block/{first}/device/state")
     conflicts = owner.run("dmesg | grep -i 'critical nexus error'")[1]
     expect(not conflicts, f"the new path has refused no write {conflicts}".strip())
+    wait("the key of the ended login is removed",
+         lambda: "2 registered" in owner.run(f"sg_persist --read-keys /dev/{first}", LONG_S)[1])
+    pair.wait_writes()
+    expect(owner.run("dmesg | grep -i 'critical nexus error'")[0] != 0, "no write was refused meanwhile")
 
 
 def grow(lab, owner, pool):

@@ -8,6 +8,7 @@ from early_boot import show
 from filesystem_errors import check_file_system_errors
 from install import expect
 from machine import MachineError
+from recipe_grants import check_client_records, check_reservations
 from recipe_lab import AGENT_FOLDER, CLIENT_ADDRESS, IN_CLIENT, start_machine
 from recipe_pool import NOT_RUNNING, RUNNING, RecipePool
 from stack_lab import LONG_S, wait
@@ -67,6 +68,9 @@ class Recipe:
         self.resources.start()
         self.read_back()
         self.disconnect()
+
+    def check_grants(self):
+        """For what only this release keeps."""
 
 
 class Nfs(Recipe):
@@ -140,6 +144,9 @@ class Nfs(Recipe):
     def disconnect(self):
         self.machine.script(f"kill $(cat /root/lockers)\n{IN_CLIENT} umount --lazy /mnt /media /opt /srv")
 
+    def check_grants(self):
+        check_client_records(self.machine, self.resources, self.pool)
+
 
 class Block(Recipe):
     """The client finds each disk by the identity that 0.3.0 gave it."""
@@ -172,7 +179,11 @@ class Iscsi(Block):
     storage = ("device:/dev/drbd101", f"device:{SECOND_LUN}")
     identities = ("naa.600140575ed0530b1398264a84f8c10d", "naa.6001405022e195b7e5787a1a2f6bd0e9")
 
+    def check_grants(self):
+        check_reservations(self.machine, self.resources, self.pool, SECOND_LUN)
+
     def start(self):
+        del self.resources.parameters_of("target")["reservations"]  # as in a pool of an earlier release
         self.machine.script("hapair drbd create luns --yes\nhapair drbd first luns --yes")
         largest_kib = int(self.machine.must("cat /sys/block/drbd101/queue/max_hw_sectors_kb"))
         expect(largest_kib > 4 or self.machine.holds("test -d /root/released"), "a new device takes large writes")
@@ -303,8 +314,10 @@ def scenario(lab, built, given):
         try:
             if given.release:
                 machine.use_agents("released")
-            CASES[case](machine, config, connect_commands[case]).run(
-                upgrade=lambda: given.release and machine.use_agents("current"))
+            recipe = CASES[case](machine, config, connect_commands[case])
+            recipe.run(upgrade=lambda: given.release and machine.use_agents("current"))
+            if not given.release:
+                recipe.check_grants()
             show(f"{case} has passed: {time.monotonic() - began:.0f} s")
         except MachineError as error:
             failed.append(case)

@@ -9,7 +9,7 @@ from early_boot import show
 from install import expect
 from spoiler_cases import DISK, ROUNDS, hide_disk, show_disk
 from stack_lab import LONG_S, StackLab, wait
-from stack_pair import Pool, StackPair
+from stack_pair import SLOWEST_HEARTBEATS, Pool, StackPair
 from stack_story import run_in_lab
 
 
@@ -119,7 +119,7 @@ class Spoilers:
     def run(self, rounds):
         self.lab.on_servers(lambda server: script(server, "printf %032d 7 >/etc/tank.key; "
                                                   "modprobe -a loop xfs dm_round_robin; mkdir /srv/files /srv/office"))
-        self.pair.set_up()
+        self.pair.set_up(edits=SLOWEST_HEARTBEATS)
         self.pair.connect()
         self.add_client_volumes()
         for number in rounds:

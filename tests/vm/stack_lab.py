@@ -123,7 +123,7 @@ class Server(StackMachine):
         return {f"{NETWORKS}/{port}.network": self.network_file(f"eth{port}", port) for port in range(2)}
 
     def serves(self):
-        status, shown = self.run("hapair status --json 2>/dev/null")
+        status, shown = self.run("hapair status --json 2>/dev/null", LONG_S)
         pools = json.loads(shown).get("pools", []) if shown.startswith("{") else []
         return {pool["name"] for pool in pools if pool["state"] == "serving"}
 
@@ -210,9 +210,12 @@ class StackLab:
     def add_files(self, root):
         """For further labs."""
 
-    def partition(self, disk, count):
+    def partition_sizes(self, count):
         """Only the first and the last partition have room for a client's writes."""
-        sizes = ["40M" if number in (0, count - 1) else "1M" for number in range(count)]
+        return ["40M" if number in (0, count - 1) else "1M" for number in range(count)]
+
+    def partition(self, disk, count):
+        sizes = self.partition_sizes(count)
         subprocess.run(["sfdisk", "--quiet", "--label", "gpt", self.folder / f"{disk}.img"], check=True, text=True,
                        input="".join(f",{size}\n" for size in sizes))
 

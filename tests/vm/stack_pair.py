@@ -12,6 +12,9 @@ from stack_lab import LONG_S, wait
 
 CHAP_SECRET = "a-secret-of-some-length"
 REQ_RAHEAD = 0x80000
+# For busy nodes and unoptimized releases. Heartbeats take a large share of an emulated processor.
+SLOWEST_HEARTBEATS = ("""-e 's/"floor_ms": 300/"floor_ms": 1000, "ceiling_ms": 3000, "agent_floor_ms": 3000/' """
+                      """-e 's/"pace_ms": 50/"pace_ms": 200, "operation_deadline_ms": 500/'""")
 
 
 def without_read_ahead(log):

@@ -11,16 +11,13 @@ from install import expect
 from kernel import ROOT, output
 from recipe_lab import AGENT_FOLDER, HELPERS, add_agents
 from stack_lab import LONG_S, Server, StackLab, wait
-from stack_pair import Pool, StackPair
+from stack_pair import SLOWEST_HEARTBEATS, Pool, StackPair
 from stack_story import Story, run_in_lab
 
 POOLS = [Pool("files", "alpha", "nfs", "lvm", "10.9.1.101"), Pool("office", "alpha", "smb", "disk", "10.9.1.108")]
 LEASED_POOLS = [POOLS[0], Pool("homes", "beta", "nfs", "disk", "10.9.1.102")]
 # By installed path, the folder in the release's build.
 PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "usr/bin/hapair": "agent/cli"}
-# The release is built without optimization, and on an emulated processor its hapaird misses faster heartbeats.
-SLOWEST_HEARTBEATS = ("""-e 's/"floor_ms": 300/"floor_ms": 1000, "ceiling_ms": 3000, "agent_floor_ms": 3000/' """
-                      """-e 's/"pace_ms": 50/"pace_ms": 200, "operation_deadline_ms": 500/'""")
 
 
 class UpgradeLab(StackLab):

@@ -15,7 +15,7 @@ constexpr Duration kRehearsalInterval = std::chrono::seconds(50);
 // LVM's and ZFS's programs read every disk, so they run less often.
 Duration check_interval(const std::vector<Need>& needs, bool has_gaps) {
   if (needs.empty()) return has_gaps ? std::chrono::seconds(3) : kRehearsalInterval;
-  if (needs.back().kind >= Need::Kind::volume_group) return std::chrono::seconds(has_gaps ? 15 : 55);
+  if (needs.back().kind >= Need::Kind::volume_group) return std::chrono::seconds(has_gaps ? 15 : 50);
   return std::chrono::seconds(has_gaps ? 3 : 17);
 }
 
@@ -98,7 +98,9 @@ void ReadinessWatch::on_result(PoolIndex index, bool rehearsed, const ProcessRes
   if (rehearsed && !rehearsal_passed) pool.rehearsal_due = {};
   pool.blocked_group = result.left_behind;
   pool.suspect = !gaps.empty() && pool.gaps.empty() && !pool.suspect && result.end != ProcessResult::End::timed_out;
-  pool.due = std::min(pool.due, clock_.now() + (pool.suspect ? Duration{} : check_interval(pool.needs, !gaps.empty())));
+  // The check's own time counts, so that a slow node does not report later than it must.
+  const Duration interval = pool.suspect ? Duration{} : check_interval(pool.needs, !gaps.empty());
+  pool.due = std::min(pool.due, std::max(pool.began + interval, clock_.now() + interval / 2));
   if (!pool.suspect) {
     pool.gaps = std::move(gaps);
     pool.checked = true;

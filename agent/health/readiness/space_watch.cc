@@ -16,7 +16,7 @@ constexpr Duration kSpaceInterval = std::chrono::seconds(30);
 
 std::vector<std::string> names_of(const PoolConfig& pool, Usage::Kind kind) {
   std::vector<std::string> names;
-  for (const Usage& usage : usages_in({pool})) {
+  for (const Usage& usage : data_usages(pool)) {
     if (usage.kind == kind) names.push_back((std::filesystem::path(usage.name) / "x").lexically_normal().parent_path());
   }
   return names;

@@ -32,13 +32,12 @@ void name_zfs_volumes() {
   }
 }
 
-// If one is mounted, the disk may be the node's own, so all stay.
 Outcome deactivate_client_volumes(dev_t number) {
   const auto disk = agent::BlockDevice::with_number(number);
-  const std::vector<agent::BlockDevice> volumes = disk ? volumes_on(*disk) : std::vector<agent::BlockDevice>();
-  if (const std::string mounted = mounted_among(volumes); !mounted.empty())
-    return std::unexpected(mounted + " is on an exported disk, and is mounted on this node");
-  for (const agent::BlockDevice& volume : volumes) {
+  if (!disk) return {};
+  if (const std::string used = used_by_node(*disk); !used.empty())
+    return std::unexpected(used + " is on an exported disk, and is in use on this node");
+  for (const agent::BlockDevice& volume : volumes_on(*disk)) {
     if (Outcome removed = run_tool(deactivation_of(volume)); !removed) return removed;
   }
   return {};

@@ -36,9 +36,13 @@ void rehearse_configfs(Rehearsal& rehearsal) {
 }
 
 // The storage check reports a volume that is also in use.
-void rehearse_exported_disk(const std::string& path, Rehearsal& rehearsal) {
+void rehearse_exported_disk(const block::Disk& exported, Rehearsal& rehearsal) {
+  const std::string& path = exported.device;
   const auto disk = BlockDevice::at(path);
   if (!disk) return;
+  const std::string block_bytes = disk->whole_disk().value_or(*disk).attribute("queue/logical_block_size");
+  if (exported.block_bytes != 0 && exported.block_bytes < parse_number<std::uint32_t>(block_bytes))
+    rehearsal.refuse(path + " has larger blocks than its block_size=; remove that");
   const std::vector<BlockDevice> volumes = block::volumes_on(*disk);
   if (const std::string claimed = claim_problem(*disk, volumes); !claimed.empty()) return rehearsal.refuse(claimed);
   for (const BlockDevice& volume : volumes) {

@@ -11,6 +11,11 @@ Checked BlockSetup::check_plan(const PlannedPool& pool) const {
   for (const std::string& disk : pool.values("lun")) {
     if (const auto path = take_path(disk); !path) return about_key("lun", path);
   }
+  for (const std::string& disk : pool.values("state")) {
+    if (const auto path = take_path(disk); !path) return about_key("state", path);
+  }
+  if (const std::string bytes = pool.option("block_size"); !bytes.empty() && !block::is_block_size(bytes))
+    return std::unexpected("block_size: " + not_allowed(bytes, "512, 1024, 2048 or 4096"));
   return {};
 }
 
@@ -20,11 +25,15 @@ std::string BlockSetup::uuid_of(const Recipe& recipe) {
 }
 
 std::string BlockSetup::disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity) {
-  std::vector<std::string> lines{fmt::format("{} {} {}", number, pool.block_device(), identity)};
+  const auto size_word = [](const std::string& bytes) { return bytes.empty() ? "" : " block_size=" + bytes; };
+  std::vector<std::string> lines{
+      fmt::format("{} {} {}{}", number, pool.block_device(), identity, size_word(pool.option_or("block_size", "")))};
   for (const auto& [device, entry] : pool.kept_identities) number = std::max<std::size_t>(number, std::stoul(entry));
   for (const std::string& device : pool.values("lun")) {
     const auto kept = pool.kept_identities.find(device);
-    lines.push_back(kept != pool.kept_identities.end() ? kept->second : fmt::format("{} {}", ++number, device));
+    lines.push_back(kept != pool.kept_identities.end()
+                        ? kept->second
+                        : fmt::format("{} {}{}", ++number, device, size_word(pool.option("block_size"))));
   }
   return list_text(lines);
 }
@@ -39,13 +48,16 @@ void BlockSetup::keep(const std::string& name, const block::Target& own, const s
   if (name.empty() && serial.empty()) return;
   if (pool.option("target").empty()) pool.options["target"] = {name};
   if (pool.option("serial").empty()) pool.options["serial"] = {own.disks.empty() ? serial : own.disks.front().identity};
+  if (!own.disks.empty() && own.disks.front().block_bytes != 0)
+    pool.kept_settings["block_size"] = std::to_string(own.disks.front().block_bytes);
   for (const block::Disk& disk : own.removed_disks)
     pool.kept_identities["removed " + std::to_string(disk.number)] = std::to_string(disk.number);
   for (const block::Disk& disk : own.disks | std::views::drop(1)) {
     const char* option = disk.model.empty() ? " uuid=" : " serial=";
     pool.kept_identities[disk.device] =
-        fmt::format("{} {}{}{}", disk.number, disk.device, disk.identity_given ? option + disk.identity : "",
-                    disk.model.empty() || disk.model == "hapair" ? "" : " model=" + disk.model);
+        fmt::format("{} {}{}{}{}", disk.number, disk.device, disk.identity_given ? option + disk.identity : "",
+                    disk.model.empty() || disk.model == "hapair" ? "" : " model=" + disk.model,
+                    disk.block_bytes == 0 ? "" : fmt::format(" block_size={}", disk.block_bytes));
   }
 }
 

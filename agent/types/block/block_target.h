@@ -11,7 +11,9 @@ namespace hapair::agent {
 class BlockTarget final : public ResourceType {
  public:
   using Parser = block::Target (*)(const block::Settings&);
-  BlockTarget(TypeTraits given, Parser parser) : ResourceType(std::move(given)), parser_(parser) {}
+  using Rehearser = void (*)(const block::Target&, Rehearsal&);  // the steps of one protocol
+  BlockTarget(TypeTraits given, Parser parser, Rehearser rehearser = nullptr)
+      : ResourceType(std::move(given)), parser_(parser), rehearser_(rehearser) {}
 
   Usages usages(const ResourceConfig& resource) const override {
     Usages usages;
@@ -23,7 +25,11 @@ class BlockTarget final : public ResourceType {
     for (const block::Disk& disk : target_of(resource).disks) {
       if (CacheRisk risk = search.of_device(disk.device)) return risk;
     }
-    return {};
+    return search.of_unflushed(synchronous_folder(resource));
+  }
+  std::string synchronous_folder(const ResourceConfig& resource) const override {
+    const std::string given = resource.parameter("reservations");
+    return given.starts_with('/') ? given : "";
   }
   Usages exclusive_names(const ResourceConfig& resource) const override {
     const block::Target target = target_of(resource);
@@ -44,7 +50,12 @@ class BlockTarget final : public ResourceType {
     if (target_of(resource).open) resource.parameters.emplace_back("open", "");
     ResourceType::drop_live_parameters(resource);
   }
-  Usages served_storage(const ResourceConfig& resource) const override { return usages(resource); }
+  Usages served_storage(const ResourceConfig& resource) const override {
+    Usages served = usages(resource);
+    if (const std::string folder = synchronous_folder(resource); !folder.empty())
+      served.push_back({Usage::Kind::directory, folder});
+    return served;
+  }
   AccessList access(const ResourceConfig& resource) const override {
     const block::Target target = target_of(resource);
     const bool skips_chap = traits.service == "iscsi" && target.chap_file.empty();
@@ -74,7 +85,9 @@ class BlockTarget final : public ResourceType {
   }
   void rehearse(const ResourceConfig& resource, Rehearsal& rehearsal) const override {
     rehearse_configfs(rehearsal);
-    for (const block::Disk& disk : target_of(resource).disks) rehearse_exported_disk(disk.device, rehearsal);
+    const block::Target target = target_of(resource);
+    for (const block::Disk& disk : target.disks) rehearse_exported_disk(disk, rehearsal);
+    if (rehearser_ != nullptr) rehearser_(target, rehearsal);
   }
 
  private:
@@ -83,6 +96,7 @@ class BlockTarget final : public ResourceType {
   }
 
   Parser parser_;
+  Rehearser rehearser_;
 };
 
 }  // namespace hapair::agent

@@ -1,10 +1,12 @@
 #include "agent/types/block/client_volumes.h"
 
+#include <fcntl.h>
 #include <fmt/core.h>
 #include <algorithm>
+#include <cerrno>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
-#include "agent/storage/mount_table.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::block {
 namespace {
@@ -13,12 +15,23 @@ using agent::BlockDevice;
 
 bool is_array(const BlockDevice& device) { return !device.attribute("md/array_state").empty(); }
 
-void collect_volumes(const BlockDevice& device, std::vector<BlockDevice>& volumes) {
-  const std::string name = device.kernel_name();
-  for (const std::string& file : paths_matching(fmt::format("/sys/block/{0}/{0}*/dev", name))) {
+// By a mount in any namespace, or as swap.
+bool is_claimed(const BlockDevice& device) {
+  const Fd opened(::open(("/dev/" + device.kernel_name()).c_str(), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
+  return !opened.valid() && errno == EBUSY;
+}
+
+std::vector<BlockDevice> partitions_in(const BlockDevice& disk) {
+  std::vector<BlockDevice> partitions;
+  for (const std::string& file : paths_matching(fmt::format("/sys/block/{0}/{0}*/dev", disk.kernel_name()))) {
     if (const auto partition = BlockDevice::with_number(BlockDevice::number_in(value_in(file))))
-      collect_volumes(*partition, volumes);
+      partitions.push_back(*partition);
   }
+  return partitions;
+}
+
+void collect_volumes(const BlockDevice& device, std::vector<BlockDevice>& volumes) {
+  for (const BlockDevice& partition : partitions_in(device)) collect_volumes(partition, volumes);
   for (const BlockDevice& holder : device.holders()) {
     const std::string uuid = holder.attribute("dm/uuid");
     if (!uuid.starts_with("part") && !uuid.starts_with("LVM-") && !is_array(holder)) continue;
@@ -35,13 +48,17 @@ std::vector<BlockDevice> volumes_on(const BlockDevice& disk) {
   return volumes;
 }
 
-std::string mounted_among(const std::vector<BlockDevice>& volumes) {
-  for (const agent::MountEntry& mount :
-       volumes.empty() ? std::vector<agent::MountEntry>() : agent::read_mount_table()) {
-    const auto device = mount.device();
-    if (device && std::ranges::count(volumes, *device) > 0) return device->display_name();
-  }
-  return {};
+std::string used_by_node(const BlockDevice& disk) {
+  const std::vector<BlockDevice> volumes = volumes_on(disk);
+  if (volumes.empty()) return {};
+  std::vector<BlockDevice> devices = partitions_in(disk);
+  devices.insert(devices.end(), volumes.begin(), volumes.end());
+  const auto is_volume = [&volumes](const BlockDevice& each) { return std::ranges::count(volumes, each) > 0; };
+  const auto used = std::ranges::find_if(devices, [&](const BlockDevice& device) {
+    const std::vector<BlockDevice> holders = device.holders();
+    return holders.empty() ? is_claimed(device) : !std::ranges::all_of(holders, is_volume);
+  });
+  return used == devices.end() ? "" : used->display_name();
 }
 
 std::vector<std::string> deactivation_of(const BlockDevice& volume) {

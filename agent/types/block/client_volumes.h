@@ -10,8 +10,9 @@ namespace hapair::block {
 
 // The partition maps, logical volumes and arrays on the disk and its partitions, each before those below it.
 std::vector<agent::BlockDevice> volumes_on(const agent::BlockDevice& disk);
-// The name of one that this node has mounted; empty if there is none.
-std::string mounted_among(const std::vector<agent::BlockDevice>& volumes);
+// The name of a volume or partition that is mounted, is swap, or has another map on it. The disk may then be the node's
+// own, so all of its volumes must stay. Empty if there is none, or if the disk has no volumes.
+std::string used_by_node(const agent::BlockDevice& disk);
 // It fails while the volume is open.
 std::vector<std::string> deactivation_of(const agent::BlockDevice& volume);
 // The text of udev rules that keep a node from activating them. `paths` are in /dev.

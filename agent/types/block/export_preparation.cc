@@ -30,7 +30,7 @@ void plan_exported_disks(const agent::PoolList& pools, Steps& steps) {
   for (const std::string& path : exported_disks(pools)) {
     const auto disk = agent::BlockDevice::at(path);
     const auto volumes = disk ? block::volumes_on(*disk) : std::vector<agent::BlockDevice>();
-    if (!block::mounted_among(volumes).empty()) continue;  // it may be the node's own
+    if (disk && !block::used_by_node(*disk).empty()) continue;
     hidden.push_back(path);
     for (const agent::BlockDevice& volume : volumes) {
       if (volume.attribute("dm/uuid").starts_with("part")) continue;

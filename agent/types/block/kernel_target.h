@@ -19,6 +19,8 @@ class KernelTarget {
   [[nodiscard]] virtual State state() const = 0;
   // Makes the kernel match the settings, and touches only what differs.
   [[nodiscard]] virtual Outcome apply() const = 0;
+  // Whether clients wait for a kernel thread that is blocked.
+  [[nodiscard]] virtual bool is_stuck() const { return false; }
   // What would harm a client in a move. Empty if there is nothing.
   [[nodiscard]] virtual std::string warning() const { return {}; }
   // Closes the connections first, so that no client sees a disk vanish.

@@ -56,11 +56,15 @@ std::expected<void, std::string> apply_disk_option(const std::string& word, bool
     disk.identity = value;
   } else if (is_lun && word.starts_with("model=") && letters_and(value, "._:-")) {
     disk.model = value.substr(0, kLongestModel);
+  } else if (is_lun && word.starts_with("block_size=")) {
+    if (!is_block_size(value)) return std::unexpected("block_size must be 512, 1024, 2048 or 4096");
+    disk.block_bytes = parse_number<std::uint32_t>(value).value_or(0);
   } else if (!is_lun && word.starts_with("uuid=") && is_uuid(value)) {
     disk.identity = in_lower_case(value);
   } else {
-    return std::unexpected(shown(word) + (is_lun ? " is not serial=TEXT or model=TEXT, of letters, digits and . _ : -"
-                                                 : " is not uuid=UUID"));
+    return std::unexpected(
+        shown(word) + (is_lun ? " is not serial=TEXT or model=TEXT, of letters, digits and . _ : -, or block_size=BYTES"
+                              : " is not uuid=UUID"));
   }
   return {};
 }
@@ -145,7 +149,23 @@ std::vector<std::string> host_names(const std::string& list, Target& target) {
   return target.open ? std::vector<std::string>() : names;
 }
 
+// The serial number becomes part of a file name.
+void parse_reservations(const std::string& given, Target& target) {
+  constexpr std::size_t kLongestSerial = 200;
+  target.refuses_reservations = given == "none";
+  if (given.empty() || target.refuses_reservations) return;
+  if (!given.starts_with('/') || given.ends_with('/') || !letters_and(given, "/._-"))
+    return target.problems.push_back(refusal("reservations", given, "none, or a mount point such as /srv/luns-state"));
+  if (std::ranges::any_of(target.disks, [](const Disk& disk) { return disk.identity.size() > kLongestSerial; }))
+    target.problems.push_back({"luns", "with reservations, a serial number has at most 200 characters"});
+  target.reservation_folder = given;
+}
+
 }  // namespace
+
+bool is_block_size(const std::string& text) {
+  return text == "512" || text == "1024" || text == "2048" || text == "4096";
+}
 
 std::string digits_for(const std::string& text) { return files::stable_hash(text + "; hapair's disk identity"); }
 
@@ -178,6 +198,7 @@ Target parse_iscsi_target(const Settings& settings) {
     target.problems.push_back(refusal("portals", "", "the pool's addresses"));
   if (!target.chap_file.empty() && !target.chap_file.starts_with('/'))
     target.problems.push_back(refusal("chap_file", target.chap_file, "an absolute path"));
+  parse_reservations(settings("reservations"), target);
   return target;
 }
 

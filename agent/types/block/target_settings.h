@@ -18,6 +18,7 @@ struct Disk {
   std::string identity;  // a LUN's serial number, or a namespace's UUID
   std::string model{};   // LUNs only
   bool identity_given = false;
+  std::uint32_t block_bytes = 0;  // LUNs only; 0: as the device
 };
 
 // Precedes the entry of a removed disk whose number must not be used again. Earlier releases read it as a comment.
@@ -33,6 +34,9 @@ struct Target {
   std::vector<SettingProblem> problems{};
   bool open = false;  // to every host
   std::vector<Disk> removed_disks{};
+  // iSCSI only. With neither, clients get reservations that a move loses, as up to 0.4.0.
+  std::string reservation_folder{};
+  bool refuses_reservations = false;
 };
 
 struct NvmePort {
@@ -43,6 +47,7 @@ struct NvmePort {
   std::vector<SettingProblem> problems{};
 };
 
+bool is_block_size(const std::string& text);
 Target parse_iscsi_target(const Settings& settings);
 Target parse_nvme_target(const Settings& settings);
 NvmePort parse_nvme_port(const Settings& settings);

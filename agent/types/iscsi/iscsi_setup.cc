@@ -7,26 +7,12 @@
 #include "agent/types/address/address_setup.h"
 #include "agent/types/block/block_setup.h"
 #include "agent/types/iscsi/chap_file.h"
+#include "agent/types/iscsi/iscsi_clients.h"
+#include "agent/types/pool_usages.h"
 #include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {
-
-constexpr const char* kMultipathAdvice = R"(
-# Install multipath-tools, put this in /etc/multipath/conf.d/hapair.conf, run "multipathd reconfigure", and use the
-# device in /dev/mapper:
-#   defaults {
-#     find_multipaths yes
-#   }
-#   devices {
-#     device {
-#       vendor "LIO-ORG"
-#       product ".*"
-#       path_grouping_policy multibus
-#       no_path_retry queue
-#     }
-#   }
-)";
 
 // Applies LIO's naming rule, from rtslib. Without `implementation`, the agent prefers tgt, which accepts any name.
 std::string iqn_problem(const ResourceConfig& resource) {
@@ -49,6 +35,20 @@ std::string initiators_problem(const ResourceConfig& resource) {
                          "select clients by address");
   }
   return {};
+}
+
+// hapair makes only a whole mount synchronous. The datasets of a ZFS pool are not in the configuration.
+void check_reservation_folder(const std::string& folder, const ResourceConfig& target, Review& review) {
+  if (folder.empty()) return;
+  const auto provides_it = [&folder](const agent::Usage& usage) {
+    return usage.kind == agent::Usage::Kind::zfs_pool ||
+           (usage.kind == agent::Usage::Kind::mount_point && usage.name == folder);
+  };
+  for (const ResourceConfig& earlier : review.pool->resources) {
+    if (earlier.name == target.name) break;
+    if (std::ranges::any_of(agent::usages_of(earlier), provides_it)) return;
+  }
+  review.problem("reservations", "no earlier resource of this pool mounts a file system on " + folder + "; add one");
 }
 
 // An interactive targetcli saves all running targets when it exits, and the next boot would restore them. A restart of
@@ -85,6 +85,7 @@ class IscsiSetup final : public BlockSetup {
       std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
       require_address_of_pool("portals", address, review);
     }
+    check_reservation_folder(target.reservation_folder, resource, review);
     const auto chap = block::read_chap_file(target.chap_file);
     if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
     if (const std::string stray = chap ? chap->stray_text() : ""; !stray.empty())
@@ -102,7 +103,8 @@ class IscsiSetup final : public BlockSetup {
   }
 
   ServiceKeys service() const override {
-    return {"iscsi", true, {"clients", "target", "lun", "serial", "chap_file"}, {"clients", "lun"}};
+    return {
+        "iscsi", true, {"clients", "target", "lun", "serial", "chap_file", "state", "block_size"}, {"clients", "lun"}};
   }
 
   // The addresses come last: an initiator that logs in before a LUN exists fails its I/O.
@@ -114,17 +116,27 @@ class IscsiSetup final : public BlockSetup {
     std::string iqn =
         fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}.{}", recipe.pair, pool.name, uuid_of(recipe).substr(0, 8));
     for (char& c : iqn) c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
+    std::string reservations = pool.option_or("reservations", "none");
+    if (!pool.option("state").empty()) {
+      reservations = "/var/lib/hapair-iscsi/" + pool.name;
+      recipe.add("state", "ocf:hapair:filesystem",
+                 {{"device", in_json(pool.option("state"))},
+                  {"directory", in_json(reservations)},
+                  {"fstype", in_json("ext4")}});
+    }
     recipe.add("target", "ocf:hapair:iscsi-target",
                {{"iqn", in_json(pool.option("target").empty() ? iqn : pool.option("target"))},
                 {"portals", in_json(portals)},
                 {"initiators", host_list(pool)},
                 {"chap_file", in_json(pool.option("chap_file"))},
+                {"reservations", in_json(reservations)},
                 {"luns", disk_list(pool, 0, fmt::format("serial={} model={}.lun", uuid_of(recipe), pool.name))}});
     add_addresses(recipe, "target");
   }
 
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
     keep(old.parameter("iqn"), block::parse_iscsi_target(old.settings()), old.parameter("scsi_sn"), pool);
+    if (!old.parameter("iqn").empty() && old.parameter("reservations").empty()) pool.kept_settings["reservations"] = "";
   }
 
   std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {
@@ -135,10 +147,7 @@ class IscsiSetup final : public BlockSetup {
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig&,
                          const std::vector<std::string>& addresses) const override {
     if (resource.agent != "iscsi-target" && resource.agent != "iSCSITarget") return {};
-    std::vector<std::string> portals;
-    if (resource.is("iscsi-target")) portals = block::parse_iscsi_target(resource.settings()).portals;
-    for (const std::string& address : portals.empty() ? addresses : std::vector<std::string>())
-      portals.push_back(in_brackets(address) + ":3260");
+    const std::vector<std::string> portals = portals_of(resource, addresses);
     const std::string node = "iscsiadm --mode node --targetname " + shell_quoted(resource.parameter("iqn"));
     std::vector<std::string> commands;
     commands.reserve(portals.size());
@@ -158,6 +167,11 @@ class IscsiSetup final : public BlockSetup {
     }
     commands.push_back(node + " --login");
     return {commands, portals.size() > 1 ? kMultipathAdvice : ""};
+  }
+
+  ClientGuide client_guide(const ResourceConfig& resource, const ClientRequest& request) const override {
+    return resource.agent == "iscsi-target" || resource.agent == "iSCSITarget" ? iscsi_guide(resource, request)
+                                                                               : ClientGuide();
   }
 };
 

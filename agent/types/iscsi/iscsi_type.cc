@@ -2,6 +2,7 @@
 #include <unistd.h>
 #include <cstdlib>
 #include "agent/types/block/block_target.h"
+#include "agent/types/iscsi/reservation_folder.h"
 
 namespace hapair::agent {
 namespace {
@@ -35,6 +36,11 @@ CacheRisk tgt_cache_risk(const ResourceConfig& lun, CacheSearch& search) {
   if (search.is_device(path) && (type == "aio" || has_item(lun.parameter("tgt_bsoflags"), ':', "direct")))
     return search.of_device(path);
   return CacheFinding{R"(tgt does not flush it; set the parameters "tgt_bstype": "rdwr" and "tgt_bsoflags": "sync")"};
+}
+
+void rehearse_reservations(const block::Target& target, Rehearsal& rehearsal) {
+  if (target.reservation_folder.empty() || ::geteuid() != 0) return;
+  if (const std::string problem = block::reservation_link_problem(); !problem.empty()) rehearsal.refuse(problem);
 }
 
 class DebianIscsi final : public ResourceType {
@@ -76,7 +82,7 @@ Types iscsi_types() {
        .software = {{Need::Kind::module, "iscsi_target_mod"}, {Need::Kind::module, "target_core_iblock"}},
        .live_parameters = {"chap_file", "initiators", "luns", "portals"},
        .access_parameter = "initiators"},
-      block::parse_iscsi_target);
+      block::parse_iscsi_target, rehearse_reservations);
   static const DebianIscsi kTarget({.name = "iSCSITarget",
                                     .service = "iscsi",
                                     .serves_blocks = true,

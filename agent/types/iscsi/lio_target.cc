@@ -6,8 +6,10 @@
 #include <set>
 #include <utility>
 #include "agent/base/os/folders.h"
+#include "agent/base/os/text.h"
 #include "agent/types/block/backing_disks.h"
-#include "agent/types/block/port_eviction.h"
+#include "agent/types/iscsi/stuck_logins.h"
+#include "ccm/base/port_eviction.h"
 
 namespace hapair::block {
 namespace {
@@ -19,6 +21,22 @@ constexpr unsigned long kFirstAdapter = 748000;
 std::string serial_in(const std::string& store) {
   const std::string line = value_in(store + "/wwn/vpd_unit_serial");
   return line.substr(std::min(line.find(": "), line.size() - 2) + 2);
+}
+
+bool is_reserved(const std::string& store) {
+  return value_in(store + "/pr/res_holder").starts_with("SPC-3 Reservation:");
+}
+
+std::string block_size_of(const Disk& disk, const std::string& store) {
+  return disk.block_bytes == 0 ? value_in(store + "/attrib/hw_block_size") : std::to_string(disk.block_bytes);
+}
+
+// LIO accepts a size below the device's, whose reads and writes would then fail.
+void set_block_size(Configfs& fs, const Disk& disk, const std::string& store) {
+  if (disk.block_bytes == 0) return;
+  if (disk.block_bytes < parse_number<std::uint32_t>(value_in(store + "/attrib/hw_block_size")))
+    fs.fail(disk.device + " has larger blocks than its block_size=; remove that");
+  fs.set(store + "/attrib/block_size", block_size_of(disk, store));
 }
 
 // LIO shows an unset value as empty, or as the word that clears it.
@@ -37,7 +55,8 @@ LioTarget::LioTarget(Target target)
     : target_(std::move(target)),
       folder_(kLio + "/iscsi/" + target_.name),
       group_(folder_ + "/tpgt_1"),
-      store_name_("hapair-" + digits_for(target_.name).substr(0, 16)) {}
+      store_name_("hapair-" + digits_for(target_.name).substr(0, 16)),
+      reservations_(target_.reservation_folder, store_name_) {}
 
 std::string LioTarget::store_of(const std::string& number) const {
   return kLio + "/core/iblock_" + std::to_string(kFirstAdapter + std::stoul(number)) + "/" + store_name_ + "-" + number;
@@ -81,6 +100,8 @@ std::vector<Disk> LioTarget::remove_old_luns(Configfs& fs) const {
         path_exists(group_ + "/lun/lun_" + number + "/disk") && serial_in(store) == disk.identity;
     if (same_identity && !is_same_device(value_in(store + "/udev_path"), disk.device))
       fs.fail("LUN " + number + " would keep its serial number with another device; give it a new number or serial=");
+    if (same_identity && value_in(store + "/attrib/block_size") != block_size_of(disk, store))
+      fs.fail("LUN " + number + " would change its block size under its clients; stop the pool first");
     if (same_identity) {
       std::erase(unwanted, number);
     } else {
@@ -91,8 +112,63 @@ std::vector<Disk> LioTarget::remove_old_luns(Configfs& fs) const {
   return missing;
 }
 
-// The serial number and the model cannot change once the store is linked.
-void LioTarget::add_lun(Configfs& fs, const Disk& disk) const {
+// An initiator that is no longer listed has lost its registrations.
+Registrations LioTarget::saved_registrations(Configfs& fs, const Disk& disk) const {
+  if (target_.reservation_folder.empty()) return {};
+  auto saved = reservations_.read(disk.identity);
+  if (!saved) {
+    fs.fail(saved.error());
+    return {};
+  }
+  std::erase_if(*saved, [this](const Registration& each) {
+    return !target_.open && std::ranges::count(target_.hosts, each.initiator) == 0;
+  });
+  return std::move(*saved);
+}
+
+// LIO accepts a saved registration even if it never applies it, and a fenced client could then write.
+void LioTarget::confirm_reservations(Configfs& fs) const {
+  if (value_in(group_ + "/enable") == "1") return;
+  for (const Disk& disk : target_.disks) {
+    const std::string number = std::to_string(disk.number);
+    const bool held = std::ranges::any_of(saved_registrations(fs, disk), &Registration::held_type);
+    if (fs.ok() && held && !is_reserved(store_of(number)))
+      fs.fail("LIO has not restored the reservation of LUN " + number + "; see the kernel's log");
+  }
+}
+
+std::set<std::string> LioTarget::add_luns(Configfs& fs, const std::vector<Disk>& disks) const {
+  std::map<std::string, std::pair<Disk, Registrations>> luns;
+  std::vector<std::string> numbers;
+  std::set<std::string> registrants;
+  for (const Disk& disk : disks) {
+    Registrations saved = saved_registrations(fs, disk);
+    if (!fs.ok()) return {};
+    for (const Registration& each : saved) registrants.insert(each.initiator);
+    luns[numbers.emplace_back(std::to_string(disk.number))] = {disk, std::move(saved)};
+  }
+  fs.in_parallel(numbers, [&](Configfs& part, const std::string& number) {
+    add_lun(part, luns.at(number).first, luns.at(number).second);
+  });
+  return registrants;
+}
+
+// LIO applies each registration when its initiator gets the LUN. force_pr_aptpl saves them for every client.
+void LioTarget::set_up_reservations(Configfs& fs, const Disk& disk, const Registrations& saved) const {
+  const std::string store = store_of(std::to_string(disk.number));
+  if (target_.refuses_reservations) return fs.write(store + "/attrib/emulate_pr", "0");
+  // PREEMPT AND ABORT also aborts the sender's own commands. With a status for those, LIO would wait for an
+  // acknowledgement that only the waiting thread can receive.
+  fs.write(store + "/attrib/emulate_tas", "0");
+  if (target_.reservation_folder.empty()) return use_node_folder(disk.identity);
+  reservations_.link(fs, disk.identity);
+  fs.write(store + "/attrib/force_pr_aptpl", "1");
+  for (const Registration& each : saved)
+    fs.write(store + "/pr/res_aptpl_metadata", metadata_of(each, target_.name, disk.number));
+}
+
+// None of these settings can change once the store is linked.
+void LioTarget::add_lun(Configfs& fs, const Disk& disk, const Registrations& saved) const {
   const std::string store = store_of(std::to_string(disk.number));
   const std::string lun = group_ + "/lun/lun_" + std::to_string(disk.number);
   fs.make(store.substr(0, store.rfind('/')));
@@ -106,6 +182,8 @@ void LioTarget::add_lun(Configfs& fs, const Disk& disk) const {
     return fs.fail("LIO cannot use " + disk.device + ", which may be in use: " + claim.outcome().error());
   fs.write(store + "/wwn/vpd_unit_serial", disk.identity);
   fs.write(store + "/wwn/product_id", disk.model);
+  set_block_size(fs, disk, store);
+  set_up_reservations(fs, disk, saved);
   // LIO refuses this for a disk that cannot discard. It does not make sure that discarded blocks read as zeros.
   Configfs discards;
   discards.set(store + "/attrib/unmap_zeroes_data", "0");
@@ -122,11 +200,15 @@ void LioTarget::remove_initiator(Configfs& fs, const std::string& name) const {
   fs.remove(folder);
 }
 
-void LioTarget::apply_initiators(Configfs& fs, const ChapSecrets& chap) const {
+// An open target lists the initiators with saved registrations too. Otherwise their reservation would apply only from
+// their next login, and a fenced client could write until then.
+void LioTarget::apply_initiators(Configfs& fs, const ChapSecrets& chap, std::set<std::string> names) const {
+  names.insert(target_.hosts.begin(), target_.hosts.end());
   for (const std::string& name : folders_in(group_ + "/acls")) {
-    if (std::ranges::count(target_.hosts, name) == 0) remove_initiator(fs, name);
+    if (target_.open && !target_.reservation_folder.empty()) names.insert(name);
+    if (!names.contains(name)) remove_initiator(fs, name);
   }
-  for (const std::string& name : target_.hosts) {
+  for (const std::string& name : names) {
     const std::string folder = group_ + "/acls/" + name;
     fs.make(folder);
     for (const Disk& disk : target_.disks) {
@@ -151,15 +233,14 @@ Outcome LioTarget::apply() const {
   for (const char* module : {"iscsi_target_mod", "target_core_iblock"}) {
     if (Outcome loaded = load_module(module); !loaded) return loaded;
   }
+  if (Outcome kept = target_.reservation_folder.empty() ? Outcome() : reservations_.open(); !kept) return kept;
   const auto opened = open_disks(target_.disks);
   if (!opened) return std::unexpected(opened.error());
   Configfs fs;
   for (const std::string& folder : {kLio + "/iscsi", folder_, group_}) fs.make(folder);
-  std::map<std::string, Disk> missing;
-  std::vector<std::string> numbers;
-  for (Disk& disk : remove_old_luns(fs)) missing[numbers.emplace_back(std::to_string(disk.number))] = std::move(disk);
-  fs.in_parallel(numbers, [&](Configfs& part, const std::string& number) { add_lun(part, missing.at(number)); });
-  apply_initiators(fs, *chap);
+  const std::vector<Disk> missing = remove_old_luns(fs);
+  apply_initiators(fs, *chap, add_luns(fs, missing));
+  confirm_reservations(fs);
   // LIO uses the larger of both sides' values, so the initiator needs this setting too.
   fs.set(group_ + "/param/DefaultTime2Wait", "0");
   for (const std::string& portal : folders_in(group_ + "/np")) {
@@ -188,11 +269,14 @@ void LioTarget::enable(Configfs& fs) const {
   fs.set(group_ + "/enable", "1");
 }
 
+bool LioTarget::is_stuck() const { return logins_are_stuck(target_.portals); }
+
 std::string LioTarget::warning() const {
+  if (!target_.reservation_folder.empty()) return {};
   for (const Disk& disk : target_.disks) {
-    const std::string number = std::to_string(disk.number);
-    if (value_in(store_of(number) + "/pr/res_holder").starts_with("SPC-3 Reservation:"))
-      return "a client has reserved LUN " + number + ", and would lose that in a move; release the reservation";
+    if (const std::string number = std::to_string(disk.number); is_reserved(store_of(number)))
+      return "a client has reserved LUN " + number +
+             ", and would lose that in a move; release the reservation, or set the parameter reservations";
   }
   return {};
 }
@@ -205,7 +289,7 @@ Outcome LioTarget::remove() const {
   for (const std::string& name : folders_in(group_ + "/acls")) remove_initiator(fs, name);
   fs.remove(group_);
   fs.remove(folder_);
-  return fs.outcome();
+  return fs.ok() ? reservations_.close() : fs.outcome();
 }
 
 }  // namespace hapair::block

@@ -59,7 +59,7 @@ Checked grow_only_volume(const std::string& group, const std::string& volume) {
 
 std::vector<std::string> used_volumes(const std::string& group, const agent::PoolConfig& pool) {
   std::vector<std::string> paths;
-  for (const agent::Usage& usage : agent::usages_in({pool})) {
+  for (const agent::Usage& usage : agent::data_usages(pool)) {
     const auto device = usage.kind == agent::Usage::Kind::device ? agent::BlockDevice::at(usage.name) : std::nullopt;
     if (device && device->volume_name().starts_with(group + "/")) paths.push_back("/dev/" + device->volume_name());
   }

@@ -167,9 +167,7 @@ class LvmSetup final : public TypeSetup {
     const std::string group = resource.parameter("vgname");
     storage.commands.push_back({"lvm", "vgcreate", "--setautoactivation", "n", "--", group, storage.disk});
     storage.closing = {"lvm", "vgchange", "--activate", "n", "--", group};
-    const std::vector<std::string> names = storage.add_volumes_in("/dev/" + group + "/");
-    for (const std::string& name : names) {
-      const std::uint64_t mib = (storage.bytes >> 20U) * NewStorage::kUsedPercent / 100 / names.size();
+    for (const auto& [name, mib] : storage.add_volumes_in("/dev/" + group + "/", storage.bytes >> 20U)) {
       storage.commands.push_back(
           {"lvm", "lvcreate", "--yes", "--size", fmt::format("{}m", mib), "--name", name, "--", group});
     }

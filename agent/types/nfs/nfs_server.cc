@@ -14,8 +14,11 @@
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
 #include "agent/types/files/state_folder.h"
+#include "agent/types/nfs/client_records.h"
 #include "agent/types/nfs/export_table.h"
 #include "agent/types/nfs/live_exports.h"
+#include "agent/types/nfs/lock_holders.h"
+#include "agent/types/nfs/nfs_versions.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::files {
@@ -25,6 +28,8 @@ constexpr const char* kPipes = "/run/rpc_pipefs";
 constexpr const char* kClientRecordPipe = "/run/rpc_pipefs/nfsd/cld";  // exists only while nfsd runs
 constexpr const char* kNoStatdUser = "this node has no user statd; reinstall the package nfs-common";
 constexpr const char* kNfsdThreads = "/proc/fs/nfsd/threads";
+// An NFSv4 client that is silent for so long has left. Until then it keeps the locks that nobody else wants.
+constexpr std::chrono::minutes kLongestAbsence(15);
 
 // A call without credentials, with its record mark (RFC 5531). `words` are the program, its version, the procedure,
 // four zeros and the arguments.
@@ -49,6 +54,9 @@ bool mountd_hangs() {
   if (found->size() >= sizeof port) std::memcpy(&port, &(*found)[found->size() - sizeof port], sizeof port);
   return port != 0 && !ask_local_port(ntohs(port), rpc_call({kMountd, 3, 0, 0, 0, 0, 0}), kTimeoutMs);
 }
+
+// Reading the number of threads would wait for any other pool's nfsd that starts or stops.
+bool nfsd_runs() { return path_exists(kClientRecordPipe) || parse_number<int>(value_in(kNfsdThreads)) > 0; }
 
 bool nfsdcld_listens() {
   const auto processes = server_processes();
@@ -76,6 +84,8 @@ class NfsServer final : public PoolServer {
   std::string parameter_problem() const override {
     const Settings& settings = context_.settings;
     const bool complete = !settings("ip").empty() && !(settings("clients") + settings("exports")).empty();
+    if (const auto versions = parse_nfs_versions(settings("versions")); !versions)
+      return "versions: " + versions.error();
     return complete ? "" : "ip, and clients or exports, are required";
   }
 
@@ -101,9 +111,10 @@ class NfsServer final : public PoolServer {
     if (OcfResult ready = result_of(start_problem(), OcfCode::not_installed); !ready.ok()) return ready;
     Changes changes;
     prepare_namespace(changes);
-    if (!changes.ok()) return result_of(changes.problem());
     const std::string statd = places_.state + "/statd";
-    const bool has_lock_holders = !paths_matching(statd + "/sm*/*").empty();
+    const bool has_lock_holders = changes.ok() && queue_lock_notices(statd, context_.settings("ip"), changes);
+    if (changes.ok()) give_to_statd(statd, changes);
+    if (!changes.ok()) return result_of(changes.problem());
     Child rpcbind({"rpcbind"});
     Child nfsdcld({"nfsdcld", "--pipefsdir", kPipes, "--storagedir", places_.state + "/nfsdcld"});
     export_at_start(changes);
@@ -118,7 +129,7 @@ class NfsServer final : public PoolServer {
     Child monitor({"rpc.statd", "--no-notify", "--state-directory-path", statd});
     Child mountd({"rpc.mountd"});
     if (!eventually(nfsdcld_listens)) changes.fail("nfsdcld did not start; see the journal");
-    changes.run({"rpc.nfsd"});
+    changes.run(nfsd_command(context_.settings("versions")));
     changes.wait(monitor);
     changes.wait(mountd);
     if (changes.ok() && !has_lock_holders) Changes().write("/proc/fs/lockd/nlm_end_grace", "Y\n");
@@ -145,6 +156,7 @@ class NfsServer final : public PoolServer {
     if (!applied_exports().empty()) {
       Changes changes;
       keep_up(changes);
+      changes.check(keep_client_records(kLongestAbsence));
       record_snapshots();
       wanted = wanted_exports();
       const bool refused_a_client = ::unlink((std::string(kMarks) + "/unanswered").c_str()) == 0;
@@ -167,12 +179,15 @@ class NfsServer final : public PoolServer {
     // First, or lockd would make statd forget the clients that the next owner must notify.
     if (!end_processes({"rpc.statd", "sm-notify"})) return changes.fail("rpc.statd does not end");
     // Without these mounts, /proc/fs/nfsd is that of the node's own NFS server.
-    if (path_exists(std::string(kPipes) + "/nfsd") && path_exists(places_.state)) {
+    const bool has_own_nfsd = path_exists(std::string(kPipes) + "/nfsd") && path_exists(places_.state);
+    // While nfsd is down, unlock_filesystem can crash Linux 6.9 to 6.12.65.
+    if (has_own_nfsd && nfsd_runs()) {
+      if (server_processes().contains("nfsdcld")) std::ignore = keep_client_records(std::chrono::seconds(0));
       // Before nfsd stops: Linux 6.1 keeps a client that still has NFSv3 locks, and would not monitor it again.
       for (const std::string& point : pool_mounts(places_))
         Changes().write("/proc/fs/nfsd/unlock_filesystem", point + "\n");
-      changes.write(kNfsdThreads, "0\n");
     }
+    if (has_own_nfsd) changes.write(kNfsdThreads, "0\n");
     if (!changes.ok()) return;
     if (!end_processes({"rpc.mountd", "nfsdcld", "rpcbind"})) return changes.fail("an NFS daemon does not end");
     flush_export_caches();
@@ -192,7 +207,6 @@ class NfsServer final : public PoolServer {
     changes.mount("nfsd", "/proc/fs/nfsd");
     changes.mount("rpc_pipefs", kPipes);
     mount_state(places_, {"nfsdcld", "statd/sm", "statd/sm.bak"}, changes);
-    if (changes.ok()) give_to_statd(places_.state + "/statd", changes);
     context_.names.use_relay(false, changes);
     watch_mounts(ServerNames::cover_resolv_conf, changes);
   }
@@ -218,13 +232,18 @@ class NfsServer final : public PoolServer {
     return !applied.empty() && trimmed(applied) == trimmed(wanted);
   }
 
-  // Reading the number of threads would wait for any other pool's nfsd that starts or stops.
+  [[nodiscard]] std::expected<void, std::string> keep_client_records(std::chrono::seconds longest_absence) const {
+    forget_pending_holders(places_.state + "/statd");
+    forget_expired_clients(read_nfs_clients(), longest_absence);
+    return record_4_0_clients(read_nfs_clients(), places_.state + "/nfsdcld/main.sqlite");
+  }
+
   std::string missing_daemon() {
     processes_ = server_processes();
     for (const char* name : {"rpcbind", "rpc.statd", "rpc.mountd", "nfsdcld"}) {
       if (!processes_.contains(name)) return name;
     }
-    return path_exists(kClientRecordPipe) || parse_number<int>(value_in(kNfsdThreads)) > 0 ? "" : "nfsd";
+    return nfsd_runs() ? "" : "nfsd";
   }
 
   [[nodiscard]] bool is_snapshot(const std::string& point) const {

@@ -8,8 +8,10 @@
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/nfs/export_ids.h"
+#include "agent/types/nfs/nfs_clients.h"
 #include "agent/types/nfs/nfs_exports.h"
 #include "agent/types/nfs/nfs_options.h"
+#include "agent/types/nfs/nfs_versions.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/shell_quoted.h"
 
@@ -94,6 +96,8 @@ class NfsSetup final : public TypeSetup {
     if (!resource.is("nfs-server")) return;
     const auto parsed = files::parse_exports(resource.settings());
     check_file_server(resource, parsed.problems, files::client_hosts(parsed.exports), review);
+    if (const auto versions = files::parse_nfs_versions(resource.parameter("versions")); !versions)
+      review.problem("versions", versions.error());
     for (const std::string& warning : files::export_warnings(parsed.exports)) review.warn("exports", warning);
     for (const files::NfsExport& entry : parsed.exports) {
       if (entry.clients.empty()) continue;
@@ -110,12 +114,14 @@ class NfsSetup final : public TypeSetup {
   }
 
   ServiceKeys service() const override {
-    return {"nfs", false, {"clients", "export", "serial"}, {"clients", "export"}};
+    return {"nfs", false, {"clients", "export", "serial", "versions"}, {"clients", "export", "versions"}};
   }
 
   Checked check_plan(const PlannedPool& pool) const override {
     if (const std::string serial = pool.option("serial"); !serial.empty() && parse_number<std::int32_t>(serial) < 1)
       return std::unexpected("serial: " + not_allowed(serial, "the number that hapair pool remove has printed"));
+    if (const auto versions = files::parse_nfs_versions(pool.option("versions")); !versions)
+      return std::unexpected("versions: " + versions.error());
     for (const PlannedAddress& address : pool.addresses) {
       if (!exports_to_subnets(pool)) continue;
       if (address.prefix_length.empty())
@@ -146,12 +152,15 @@ class NfsSetup final : public TypeSetup {
                 {"options", has_datasets || id != kFixedPoolId ? in_json(options) : ""},
                 {"ip", in_json(pool.address())},
                 {"netns", in_json(netns)},
+                {"versions", in_json(pool.option_or("versions", files::kNewPoolVersions))},
                 {"exports", list_text(planned_exports(pool, id))}});
     add_addresses(recipe, "nfs", netns);
   }
 
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
-    if (!old.is("nfs-server") || !pool.option("serial").empty()) return;
+    if (!old.is("nfs-server")) return;
+    pool.kept_settings["versions"] = old.parameter("versions");
+    if (!pool.option("serial").empty()) return;
     const std::string options = old.parameter("options");
     pool.options["serial"] = {options.empty() ? kFixedPoolId : files::value_of(options, "fsid")};
     pool.kept_identities = export_ids_in(old);
@@ -168,6 +177,10 @@ class NfsSetup final : public TypeSetup {
     const std::string path = exports.empty() ? resource.parameter("directory") : exports.front().path;
     return {{fmt::format("mount -t nfs {} /mnt/{}", shell_quoted(in_brackets(addresses.front()) + ":" + path),
                          pool.name.view())}};
+  }
+
+  ClientGuide client_guide(const ResourceConfig& resource, const ClientRequest& request) const override {
+    return resource.agent == "nfs-server" ? nfs_guide(resource, request) : ClientGuide();
   }
 };
 

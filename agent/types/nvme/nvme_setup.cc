@@ -1,6 +1,7 @@
 // The checks, the recipe and the client commands for NVMe.
 #include <fmt/core.h>
 #include <fnmatch.h>
+#include <algorithm>
 #include "agent/types/address/address_setup.h"
 #include "agent/types/block/block_setup.h"
 #include "ccm/base/shell_quoted.h"
@@ -88,6 +89,23 @@ class NvmeSetup final : public BlockSetup {
                       shell_quoted(port.transport), shell_quoted(address), shell_quoted(port.port),
                       shell_quoted(resource.parameter("nqn"))));
     return help;
+  }
+
+  ClientGuide client_guide(const ResourceConfig&, const ClientRequest& request) const override {
+    constexpr std::int64_t kUsualLossTimeoutS = 600;
+    if (request.kind == ClientKind::esxi)
+      return {.warnings = {"VMFS needs fused commands, which Linux's NVMe target refuses; use an iSCSI or NFS pool"}};
+    if (request.kind == ClientKind::windows)
+      return {
+          .warnings = {"hapair has no steps for NVMe on Windows, and offers no NVMe reservations; use an iSCSI pool"}};
+    ClientGuide guide{request.linux_commands};
+    for (std::string& step : guide.steps) {
+      if (step.starts_with("nvme connect"))
+        step += fmt::format(" --ctrl-loss-tmo {}", std::max(request.timeout_s, kUsualLossTimeoutS));
+    }
+    guide.steps.emplace_back("# Repeat this at each boot of each host. Then put a shared volume group on the disk.");
+    add_hypervisor_timeouts(request, guide);
+    return guide;
   }
 };
 

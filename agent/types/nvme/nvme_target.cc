@@ -6,8 +6,8 @@
 #include <cerrno>
 #include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
-#include "agent/types/block/port_eviction.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/port_eviction.h"
 
 namespace hapair::block {
 namespace {

@@ -37,6 +37,8 @@ class Keyring {
   Keyring(const ccm::Key& pair_key, const PairNames& names, const BootId& boot_id);
 
   [[nodiscard]] ReservationKey own() const { return own_; }
+  // For paths that must not be hit by a preemption of own(). It looks like the key of an earlier boot.
+  [[nodiscard]] ReservationKey spare() const { return ReservationKey(own_.value() ^ 1U); }
   [[nodiscard]] KeyOwner owner_of(ReservationKey key) const;
   // Describes the key and its owner for messages: "beta's key 0x...".
   [[nodiscard]] std::string title_of(ReservationKey key) const;

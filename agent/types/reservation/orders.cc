@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "agent/types/reservation/ended_logins.h"
 #include "agent/types/reservation/returning_paths.h"
 #include "agent/types/reservation/taking.h"
 #include "ccm/base/join.h"
@@ -111,6 +112,7 @@ ReserveAnswer monitor_reservation(Disks& disks, const Keyring& keys, const Reser
   const auto monitor_one = [&](ReservableDisk& disk) {
     std::string trouble = end_pause(disk, keys);
     if (rules.register_paths) append(trouble, register_returned_paths(disk, keys));
+    if (rules.register_paths) remove_ended_logins(disk, keys);
     DiskStatus disk_status = inspect_disk(disk, keys);
     append(disk_status.message, trouble);
     return disk_status;

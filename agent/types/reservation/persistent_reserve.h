@@ -37,6 +37,7 @@ enum class ReserveOutAction : std::uint8_t {
   change_key = 0,  // requires a registration under `key`; a new key of 0 unregisters
   reserve = 1,
   release = 2,
+  preempt = 4,
   preempt_and_abort = 5,
   register_key = 6,  // ignores any existing key of this path
 };

@@ -27,6 +27,7 @@ struct DiskProblem {
 struct TestedPaths {
   std::set<std::size_t> registered{};
   std::size_t keys = 0;  // how often the disk listed this node's key at the time
+  bool swept = false;    // the keys of ended logins were removed since, as far as the disk allows
 };
 
 class ReservableDisk {
@@ -49,6 +50,8 @@ class ReservableDisk {
   [[nodiscard]] virtual bool read_only() const { return false; }
   // True if paths can come and go, even if there is only one now.
   [[nodiscard]] virtual bool multipath() const { return paths() > 1; }
+  // True if this node has a path to the disk that multipath does not use yet.
+  [[nodiscard]] virtual bool has_new_path() const { return false; }
   // What set_tested() last stored, possibly in an earlier process. It omits a path that has been replaced since.
   [[nodiscard]] virtual TestedPaths tested() const = 0;
   virtual void set_tested(const TestedPaths& tested) = 0;

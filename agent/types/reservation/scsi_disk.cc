@@ -20,7 +20,8 @@ namespace {
 
 using Kind = DiskProblem::Kind;
 
-constexpr std::size_t kAnswerBytes = 8192;  // 1023 registrations
+constexpr std::size_t kAnswerBytes = 8192;   // 1023 registrations
+constexpr const char* kSweptMark = "swept";  // among the recorded paths
 
 }  // namespace
 
@@ -168,9 +169,18 @@ std::expected<void, DiskProblem> ScsiDisk::send(std::size_t path, const ReserveO
   return {};
 }
 
+bool ScsiDisk::has_new_path() const {
+  const std::optional<BlockDevice> map = BlockDevice::at(device_);
+  const std::string identity = map ? shared_identity(*map) : "";
+  return std::ranges::any_of(BlockDevice::all(), [&](const BlockDevice& device) {
+    return device.kernel_name().starts_with("sd") && !device.whole_disk() &&
+           std::ranges::count(paths_, device.id(), &Path::id) == 0 && shared_identity(device) == identity;
+  });
+}
+
 TestedPaths ScsiDisk::tested() const {
   const PathRecord::Content stored = record_ ? record_->read() : PathRecord::Content();
-  TestedPaths tested{.keys = stored.keys};
+  TestedPaths tested{.keys = stored.keys, .swept = stored.ids.contains(kSweptMark)};
   for (std::size_t i = 0; i < paths_.size(); ++i) {
     if (stored.ids.contains(paths_[i].id)) tested.registered.insert(i);
   }
@@ -180,6 +190,7 @@ TestedPaths ScsiDisk::tested() const {
 void ScsiDisk::set_tested(const TestedPaths& tested) {
   PathRecord::Content content{.keys = tested.keys};
   for (const std::size_t path : tested.registered) content.ids.insert(paths_.at(path).id);
+  if (tested.swept) content.ids.insert(kSweptMark);
   if (record_) record_->write(content);
 }
 

@@ -28,6 +28,7 @@ class ScsiDisk final : public ReservableDisk {
   [[nodiscard]] bool paused() const override { return pause_ && pause_->active(); }
   [[nodiscard]] bool read_only() const override { return read_only_; }
   [[nodiscard]] bool multipath() const override { return pause_.has_value(); }
+  [[nodiscard]] bool has_new_path() const override;
   [[nodiscard]] TestedPaths tested() const override;
   void set_tested(const TestedPaths& tested) override;
   std::expected<std::string, std::string> refresh() override;

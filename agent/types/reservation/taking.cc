@@ -179,6 +179,7 @@ GivenUp give_up(ReservableDisk& disk, const Keyring& keys) {
       return sent || sent.error().kind == DiskProblem::Kind::conflict;
     };
     if (tell({ReserveOutAction::release, keys.own(), {}})) tell({ReserveOutAction::change_key, keys.own(), {}});
+    if (before && before->count(keys.spare()) > 0) tell({ReserveOutAction::change_key, keys.spare(), {}});
   }
   const auto after = disk.read();
   if (!after || after->count(keys.own()) != 0) {

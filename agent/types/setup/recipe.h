@@ -36,11 +36,15 @@ struct PlannedPool {
   std::map<std::string, std::vector<std::string>> options;  // the values of the service's own keys
   std::string seed = random_seed();                         // of the identities that clients know it by
   std::map<std::string, std::string> kept_identities;       // of its earlier disks or exports, by path
+  std::map<std::string, std::string> kept_settings;         // of its earlier resources; they replace the defaults
 
   [[nodiscard]] std::vector<std::string> values(const std::string& key) const {
     return options.contains(key) ? options.at(key) : std::vector<std::string>();
   }
   [[nodiscard]] std::string option(const std::string& key) const { return joined(values(key), " "); }
+  [[nodiscard]] std::string option_or(const std::string& key, const std::string& usual) const {
+    return options.contains(key) ? option(key) : kept_settings.contains(key) ? kept_settings.at(key) : usual;
+  }
   // The first service address, by which clients know the pool; empty if there is none.
   [[nodiscard]] std::string address() const { return addresses.empty() ? "" : addresses.front().ip; }
   [[nodiscard]] std::string block_device() const {

@@ -18,7 +18,7 @@ namespace {
 
 bool has_planned_storage(const PoolConfig& old, const PlannedPool& pool) {
   using Kind = agent::Usage::Kind;
-  const agent::Usages usages = agent::usages_in({old});
+  const agent::Usages usages = agent::data_usages(old);
   const auto drbd = std::ranges::find(usages, Kind::replica, &agent::Usage::kind);
   if ((drbd == usages.end()) != pool.drbd.empty()) return false;
   if (drbd != usages.end() && !agent::same_device(drbd->name, pool.drbd) &&
@@ -29,6 +29,15 @@ bool has_planned_storage(const PoolConfig& old, const PlannedPool& pool) {
   if (drbd != usages.end() && pool.device == pool.drbd_device) return true;
   const auto first = std::ranges::find(usages, Kind::device, &agent::Usage::kind);
   return first != usages.end() && agent::same_device(first->name, pool.block_device());
+}
+
+std::vector<std::string> service_addresses(const PoolConfig& pool) {
+  std::vector<std::string> addresses;
+  for (const ResourceConfig& resource : pool.resources) {
+    if (const auto key = agent::namesake_of(resource).traits.address_parameter; !key.empty())
+      addresses.push_back(resource.parameter(key));
+  }
+  return addresses;
 }
 
 }  // namespace
@@ -127,14 +136,20 @@ std::string identity_settings(const PoolConfig& old) {
 }
 
 ClientHelp client_help(const PoolConfig& pool) {
-  std::vector<std::string> addresses;
-  for (const ResourceConfig& resource : pool.resources) {
-    if (const auto key = agent::namesake_of(resource).traits.address_parameter; !key.empty())
-      addresses.push_back(resource.parameter(key));
-  }
+  const std::vector<std::string> addresses = service_addresses(pool);
   const TypeSetup* setup = addresses.empty() ? nullptr : setup_of(agent::service_of(pool).service);
   for (std::size_t i = 0; setup != nullptr && i < pool.resources.size(); ++i) {
     if (ClientHelp help = setup->client_help(pool.resources[i], pool, addresses); !help.commands.empty()) return help;
+  }
+  return {};
+}
+
+ClientGuide client_guide(const PoolConfig& pool, ClientKind kind, std::int64_t timeout_s) {
+  const ClientRequest request{kind, pool.name.text(), timeout_s, service_addresses(pool), client_help(pool).commands};
+  const TypeSetup* setup = request.linux_commands.empty() ? nullptr : setup_of(agent::service_of(pool).service);
+  for (std::size_t i = 0; setup != nullptr && i < pool.resources.size(); ++i) {
+    ClientGuide guide = setup->client_guide(pool.resources[i], request);
+    if (!guide.steps.empty() || !guide.warnings.empty()) return guide;
   }
   return {};
 }

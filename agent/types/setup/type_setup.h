@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 #include "agent/types/pool_config.h"
+#include "agent/types/setup/client_guide.h"
 #include "agent/types/setup/growth.h"
 #include "agent/types/setup/new_storage.h"
 #include "agent/types/setup/plan_text.h"
@@ -65,6 +66,8 @@ class TypeSetup {
                                                const std::vector<std::string>& /*addresses*/) const {
     return {};
   }
+  // Called for each resource until one has steps or warnings.
+  [[nodiscard]] virtual ClientGuide client_guide(const ResourceConfig&, const ClientRequest&) const { return {}; }
 
  protected:
   ~TypeSetup() = default;
@@ -92,5 +95,6 @@ bool keep_identity(const PoolConfig& old, PlannedPool& pool);
 // The settings that give a new pool the identity of `old`, such as "target=NAME,serial=TEXT". May be empty.
 std::string identity_settings(const PoolConfig& old);
 ClientHelp client_help(const PoolConfig& pool);
+ClientGuide client_guide(const PoolConfig& pool, ClientKind kind, std::int64_t timeout_s);
 
 }  // namespace hapair::cli

@@ -8,6 +8,7 @@
 #include <array>
 #include <filesystem>
 #include "agent/base/os/text.h"
+#include "agent/types/smb/samba_rules.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
@@ -15,24 +16,18 @@
 namespace hapair::files {
 namespace {
 
-// "sync always" flushes each write. The mount option sync covers the other changes, and the flush at a close the rest.
 constexpr std::string_view kGlobalSection = R"([global]
 netbios name = {0}
 workgroup = {1}
-sync always = {2}
-strict sync = yes
-restrict anonymous = 2
+{2}restrict anonymous = 2
 disable netbios = yes
 smb ports = 445
 server multi channel support = no
-durable handles = no
 load printers = no
 printcap name = /dev/null
 disable spoolss = yes
 usershare max shares = 0
-vfs objects = acl_xattr syncops
 syncops:onmeta = no
-syncops:onclose = {2}
 map acl inherit = yes
 logging = syslog@1
 include = /etc/samba/node.conf
@@ -115,7 +110,7 @@ std::string share_section(const SmbShare& share, const std::string& directory) {
 
 }  // namespace
 
-std::expected<std::string, std::string> samba_config(const Settings& settings) {
+std::expected<std::string, std::string> samba_config(const Settings& settings, const std::string& included) {
   const SmbServer server = parse_smb_server(settings);
   std::string remarks;
   for (const SettingProblem& problem : server.problems) {
@@ -123,13 +118,13 @@ std::expected<std::string, std::string> samba_config(const Settings& settings) {
     if (problem.parameter != "shares" && !problem.tolerated) return std::unexpected(text);
     remarks += "# refused: " + text + "\n";
   }
-  std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, server.durable ? "yes" : "no");
+  std::string text = fmt::format(kGlobalSection, server.name, server.workgroup, required_settings(server));
   text += server.realm.empty()
               ? "security = user\n"
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
   text += hosts_setting(server, remarks);
   std::error_code ignored;
-  if (!server.include.empty()) text += "include = " + server.include + "\n";
+  if (!server.include.empty()) text += "include = " + server.include + "\n" + settings_after_include(server, included);
   if (!server.include.empty() && !std::filesystem::is_regular_file(server.include, ignored))
     return std::unexpected("include: " + shown(server.include) + " does not exist on this node; copy it here");
   const std::string given = settings("directory");

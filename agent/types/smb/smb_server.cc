@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <tuple>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/local_request.h"
@@ -63,6 +64,27 @@ std::string smbd_problem() {
   return {};
 }
 
+std::string parsed_by_samba(const std::string& file) {
+  Child parser({"testparm", "--suppress-prompt", "--skip-logic-checks", file});
+  std::ignore = parser.wait();
+  return parser.output();
+}
+
+// Without /etc/mtab, Samba silently uses device numbers.
+std::string persistent_handles_problem() {
+  if (!Child({"testparm", "--suppress-prompt", "--parameter-name=persistent handles", "/dev/null"}).wait())
+    return "this Samba has no persistent handles; install version 4.25 or later";
+  return path_exists("/etc/mtab") ? "" : "persistent handles need /etc/mtab; link it to /proc/self/mounts";
+}
+
+// Samba keeps these in its lock folder, which is in memory. The other files there must not outlast the server.
+void link_persistent_handles(const std::string& state, Changes& changes) {
+  for (const std::string name : {"locking", "brlock", "smbXsrv_open_global"}) {
+    const std::string file = "/" + name + "_persistent.tdb";
+    changes.link(state + file, "/run/samba" + file);
+  }
+}
+
 class SambaServer final : public PoolServer {
  public:
   explicit SambaServer(const ServerContext& context)
@@ -84,10 +106,11 @@ class SambaServer final : public PoolServer {
 
   std::string start_problem() const override {
     if (std::string problem = smbd_problem(); !problem.empty()) return problem;
+    if (std::string problem = has_persistent_handles() ? persistent_handles_problem() : ""; !problem.empty())
+      return problem;
     const std::string include = context_.settings("include");
     if (include.empty()) return {};
-    Child parser({"testparm", "--suppress-prompt", "--skip-logic-checks", include});
-    const bool refused = !parser.wait() && parser.output().contains("Error loading services");
+    const bool refused = parsed_by_samba(include).contains("Error loading services");
     return refused ? "Samba cannot read " + include + "; correct what testparm reports about it" : "";
   }
 
@@ -111,6 +134,7 @@ class SambaServer final : public PoolServer {
     changes.bind(places_.memory + "/etc", "/etc/samba");
     mount_state(places_, {"private"}, changes);
     if (changes.ok()) changes.check(::chmod((places_.state + "/private").c_str(), 0700), "protect Samba's secrets");
+    if (has_persistent_handles()) link_persistent_handles(places_.state + "/private", changes);
     context_.names.use_relay(false, changes);
     if (!changes.ok()) return result_of(changes.problem());
     Changes accounts;  // the monitor reports its problem
@@ -156,7 +180,9 @@ class SambaServer final : public PoolServer {
     if (!changes.ok()) return result_of(changes.problem());
     negotiate();
     if (users_) upkeep.fail(users_->warning);
-    return upkeep.ok() ? remarks_on(*wanted, places_, "new passwords will not survive a move")
+    return upkeep.ok() ? remarks_on(*wanted, places_,
+                                    has_persistent_handles() ? "new passwords and open files will not survive a move"
+                                                             : "new passwords will not survive a move")
                        : OcfResult{OcfCode::degraded, upkeep.problem()};
   }
 
@@ -165,6 +191,8 @@ class SambaServer final : public PoolServer {
   }
 
  private:
+  [[nodiscard]] bool has_persistent_handles() const { return context_.settings("persistent_handles") == "true"; }
+
   void keep_accounts(Changes& changes) const {
     const auto restore = [](Changes& later) {
       serve_pool_accounts(NodeAccountFiles(), later);
@@ -175,8 +203,10 @@ class SambaServer final : public PoolServer {
   }
 
   [[nodiscard]] std::expected<std::string, std::string> wanted_config() const {
+    const std::string include = context_.settings("include");
     return samba_config(
-        [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); });
+        [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); },
+        include.starts_with('/') ? parsed_by_samba(include) : "");
   }
 
   void apply(const std::string& wanted, Changes& changes) const {

@@ -181,6 +181,8 @@ SmbServer parse_smb_server(const Settings& settings) {
   server.include = settings("include");
   const std::string durable = setting("durable", "true");
   server.durable = durable != "false";
+  server.macs = settings("macs") == "true";
+  server.persistent_handles = settings("persistent_handles") == "true";
   const auto require = [&](const char* parameter, bool valid, const char* allowed) {
     if (!valid) server.problems.push_back({parameter, "found " + shown(settings(parameter)) + "; allowed: " + allowed});
   };
@@ -196,6 +198,10 @@ SmbServer parse_smb_server(const Settings& settings) {
   require("idmap", server.idmap == "rid" || server.idmap == "ad", "rid or ad");
   require("id_range", is_id_range(server.id_range), "a range from 10000 upward, such as 1000000-1999999");
   require("durable", durable == "true" || durable == "false", "true or false");
+  require("macs", server.macs || setting("macs", "false") == "false", "true or false");
+  require("persistent_handles",
+          server.persistent_handles ? server.durable : setting("persistent_handles", "false") == "false",
+          "false, or true while durable is on");
   require("include",
           server.include.empty() || (server.include.starts_with('/') && is_plain_for_samba(server.include, "\\") &&
                                      !lies_in(server.include, "/etc/samba")),

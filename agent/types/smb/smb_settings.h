@@ -26,6 +26,8 @@ struct SmbServer {
   std::string id_range;
   std::string include;
   bool durable = true;
+  bool macs = false;
+  bool persistent_handles = false;
   std::vector<ClientHost> clients;       // empty: anyone
   std::vector<SmbShare> shares;          // without those that have a problem
   std::vector<SettingProblem> problems;  // the server cannot run with any but those of `shares`

@@ -4,12 +4,34 @@
 #include "agent/base/os/text.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
+#include "agent/types/smb/smb_clients.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
 namespace {
+
+// Samba's syncops:onmeta is no remedy, because it flushes only a share's top folder.
+void check_durable_mounts(const std::string& directory, Review& review) {
+  for (const ResourceConfig& mount : review.pool->resources) {
+    const std::string point = mount.parameter("directory");
+    if (mount.parameter("fstype") == "btrfs" && (files::lies_in(point, directory) || files::lies_in(directory, point)))
+      review.problem("directory", point +
+                                      " is on Btrfs, which can lose acknowledged renames, removals and new folders; "
+                                      R"(use XFS, ext4 or ZFS, or accept that with "durable": false)");
+  }
+}
+
+// Samba finds a handle's file by the name of its device in the mount table, so that must be equal on both nodes.
+bool has_shared_device_name(const PoolConfig& pool) {
+  using Kind = agent::Usage::Kind;
+  return std::ranges::any_of(agent::usages_in({pool}), [](const agent::Usage& usage) {
+    return usage.kind == Kind::active_volumes || usage.kind == Kind::volume_group || usage.kind == Kind::zfs_pool ||
+           usage.kind == Kind::replica;
+  });
+}
 
 class SmbSetup final : public TypeSetup {
  public:
@@ -20,6 +42,9 @@ class SmbSetup final : public TypeSetup {
     if (parsed.clients.empty() && parsed.problems.empty() &&
         std::ranges::count(resource.parameters, "clients", &agent::ParameterList::value_type::first) > 0)
       review.problem("clients", R"(an empty list admits every host; name the clients, or write "*" for all)");
+    if (parsed.durable) check_durable_mounts(resource.parameter("directory"), review);
+    if (parsed.persistent_handles && !has_shared_device_name(*review.pool))
+      review.problem("persistent_handles", "a plain disk can have another name on each node; use LVM, ZFS or DRBD");
     if (!parsed.include.empty()) review.grant(parsed.include + " may grant more");
     std::string hosts;
     for (const files::ClientHost& client : parsed.clients) append_item(hosts, client.text);
@@ -32,7 +57,16 @@ class SmbSetup final : public TypeSetup {
   }
 
   ServiceKeys service() const override {
-    return {"smb", false, {"clients", "share", "realm", "workgroup"}, {"clients", "share"}};
+    return {
+        "smb", false, {"clients", "share", "realm", "workgroup", "macs", "persistent_handles"}, {"clients", "share"}};
+  }
+
+  Checked check_plan(const PlannedPool& pool) const override {
+    for (const std::string key : {"macs", "persistent_handles"}) {
+      if (const std::string value = pool.option_or(key, "false"); value != "true" && value != "false")
+        return std::unexpected(key + ": " + not_allowed(value, "true or false"));
+    }
+    return {};
   }
 
   // A domain member needs its address first, to reach a domain controller before clients log in.
@@ -51,6 +85,8 @@ class SmbSetup final : public TypeSetup {
                 {"clients", in_json(pool.option("clients"))},
                 {"realm", in_json(pool.option("realm"))},
                 {"workgroup", in_json(pool.option("workgroup"))},
+                {"macs", pool.option("macs") == "true" ? "true" : ""},
+                {"persistent_handles", pool.option("persistent_handles") == "true" ? "true" : ""},
                 {"shares", list_text(pool.option("share").empty() ? std::vector{pool.name} : pool.values("share"))}});
     if (!member) add_addresses(recipe, "smb", netns);
   }
@@ -65,9 +101,15 @@ class SmbSetup final : public TypeSetup {
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
                          const std::vector<std::string>& addresses) const override {
     if (resource.agent != "smb-server") return {};
-    const auto shares = files::parse_smb_server(resource.settings()).shares;
+    const files::SmbServer server = files::parse_smb_server(resource.settings());
+    const auto& shares = server.shares;
     const std::string path = "//" + addresses.front() + "/" + (shares.empty() ? "SHARE" : shares.front().name);
-    return {{fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard", shell_quoted(path), pool.name.view())}};
+    return {{fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard{}", shell_quoted(path), pool.name.view(),
+                         server.persistent_handles ? ",persistenthandles" : "")}};
+  }
+
+  ClientGuide client_guide(const ResourceConfig& resource, const ClientRequest& request) const override {
+    return resource.agent == "smb-server" ? smb_guide(resource, request) : ClientGuide();
   }
 };
 

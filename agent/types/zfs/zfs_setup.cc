@@ -63,11 +63,9 @@ void plan_zfs_partitions(Steps& steps) {
 void create_volumes(const std::string& pool, NewStorage& storage) {
   constexpr std::uint64_t kKeptMiB = 192;
   const std::uint64_t usable_mib = std::max(storage.bytes >> 20U, kKeptMiB) - kKeptMiB;
-  const std::vector<std::string> names = storage.add_volumes_in("/dev/zvol/" + pool + "/");
-  for (const std::string& name : names) {
-    storage.commands.push_back({"zfs", "create", "-p", "-o", "sync=always", "-V",
-                                fmt::format("{}M", usable_mib * NewStorage::kUsedPercent / 100 / names.size()),
-                                fmt::format("{}/{}", pool, name)});
+  for (const auto& [name, mib] : storage.add_volumes_in("/dev/zvol/" + pool + "/", usable_mib)) {
+    storage.commands.push_back(
+        {"zfs", "create", "-p", "-o", "sync=always", "-V", fmt::format("{}M", mib), fmt::format("{}/{}", pool, name)});
   }
 }
 

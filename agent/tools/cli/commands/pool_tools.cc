@@ -1,10 +1,12 @@
 #include "agent/tools/cli/commands/definitions.h"
 
+#include <fmt/core.h>
 #include <unistd.h>
 #include <algorithm>
 #include <memory>
 #include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
+#include "agent/config/takeover_timeline.h"
 #include "agent/tools/render/answer.h"
 #include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
@@ -18,28 +20,51 @@ namespace {
 struct ExecOptions {
   std::string pool;
   std::vector<std::string> words;
+  std::string client{};
 };
 
-std::expected<agent::PoolConfig, Failure> configured_pool(const Common& common, const std::string& name) {
-  const auto config = agent::load_agent_config(common.config);
+using LoadedConfig = decltype(agent::load_agent_config(""));
+
+std::expected<agent::PoolConfig, Failure> configured_pool(const LoadedConfig& config, const std::string& name) {
   if (!config) return std::unexpected(Failure{Exit::configuration, config.error().lines().front()});
   const auto pool = std::ranges::find_if(config->pools, [&name](const auto& each) { return each.name.view() == name; });
   if (pool != config->pools.end()) return *pool;
   return std::unexpected(Failure{Exit::failed, "there is no pool " + name + "; see hapair pool list"});
 }
 
-Exit show_client_commands(const Common& common, const std::string& name) {
-  const auto pool = configured_pool(common, name);
+// The client needs some time to notice that the pool is back.
+Exit show_client_guide(const Common& common, const agent::AgentConfig& config, const agent::PoolConfig& pool,
+                       const std::string& client) {
+  constexpr std::int64_t kReconnectS = 30;
+  const agent::LongestTakeover longest = agent::longest_takeover(config, pool);
+  const std::int64_t longest_s = std::chrono::ceil<std::chrono::seconds>(longest.time).count();
+  const auto kind = static_cast<ClientKind>(std::ranges::find(kClientKinds, client) - kClientKinds.begin());
+  ClientGuide guide = client_guide(pool, kind, longest_s + kReconnectS);
+  if (guide.steps.empty()) return complain(common, {Exit::failed, joined(guide.warnings, ". Also, ")});
+  if (!longest.unknown.empty()) guide.warnings.push_back("add the wait for " + longest.unknown + " to each timeout");
+  print(fmt::format("# A takeover of {} takes at most {} s{}. Clients should wait {} s.\n", pool.name.view(), longest_s,
+                    longest.unknown.empty() ? "" : ", beside the wait for " + longest.unknown,
+                    longest_s + kReconnectS));
+  for (const std::string& warning : guide.warnings) print("# Warning: " + escaped(warning) + ".\n");
+  for (const std::string& step : guide.steps) print(escaped(step) + "\n");
+  return Exit::ok;
+}
+
+Exit show_client_commands(const Common& common, const ExecOptions& options) {
+  const LoadedConfig config = agent::load_agent_config(common.config);
+  const auto pool = configured_pool(config, options.pool);
   if (!pool) return complain(common, pool.error());
   const auto [commands, advice] = client_help(*pool);
-  if (commands.empty()) return complain(common, {Exit::failed, name + " has no NFS, SMB, iSCSI or NVMe service"});
+  if (commands.empty())
+    return complain(common, {Exit::failed, options.pool + " has no NFS, SMB, iSCSI or NVMe service"});
+  if (!options.client.empty()) return show_client_guide(common, *config, *pool, options.client);
   print(escaped(joined(commands, "\n"), "\n") + "\n" + advice);
   return Exit::ok;
 }
 
 Exit exec_in_pool(const Common& common, const ExecOptions& options) {
   if (::geteuid() != 0) return complain(common, {Exit::failed, "only root can enter a pool's file server; use sudo"});
-  const auto pool = configured_pool(common, options.pool);
+  const auto pool = configured_pool(agent::load_agent_config(common.config), options.pool);
   if (!pool) return complain(common, pool.error());
   const auto folder_of = [](const ResourceConfig& each) {
     return std::string(agent::type_of(each).traits.namespace_folder);
@@ -97,16 +122,23 @@ void add_user_command(CommandLine& line, arguments::Command group) {
 
 void add_pool_tools(CommandLine& line, arguments::Command group) {
   const auto options = std::make_shared<ExecOptions>();
-  line.add(
-          "connect",
-          {.what = "print the commands with which a Linux client uses a pool",
-           .example = "hapair pool connect luns",
-           .endings = {{0, "success"}, {1, "the pool has no service"}, {2, "usage error"}, {78, "configuration error"}},
-           .json = false},
-          [&line, options] { return show_client_commands(line.common(), options->pool); }, group)
-      .add_option("pool", options->pool, "the pool's name")
-      .type_name("POOL")
-      .required();
+  arguments::Command connect = line.add(
+      "connect",
+      {.what = "print the commands with which a client uses a pool",
+       .example = "hapair pool connect luns --for proxmox",
+       .endings = {{0, "success"},
+                   {1, "the pool has no service that this client can use"},
+                   {2, "usage error"},
+                   {78, "configuration error"}},
+       .json = false,
+       .notes =
+           "With --for, the timeouts follow from this pair's longest takeover, and warnings say where the pool does "
+           "not suit the client."},
+      [&line, options] { return show_client_commands(line.common(), *options); }, group);
+  connect.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  connect.add_option("--for", options->client, "proxmox, libvirt, esxi or windows (default: plain Linux)")
+      .type_name("CLIENT")
+      .one_of({kClientKinds.begin(), kClientKinds.end()});
   add_user_command(line, group);
   arguments::Command command = line.add(
       "exec",

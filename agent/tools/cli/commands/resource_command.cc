@@ -1,6 +1,8 @@
 // `hapair resource`. A restart goes to the node that serves the pool, and a cleanup to both.
 #include <algorithm>
+#include <chrono>
 #include <memory>
+#include <thread>
 #include <utility>
 
 #include "agent/config/policy_config.h"
@@ -69,6 +71,19 @@ std::expected<Outcome, Failure> wait_for_restart(const Common& common, std::uint
       asker);
 }
 
+// A busy partner counts as unreachable for a moment. Use this only for requests that change nothing.
+Ask with_retries(Ask asker) {
+  return [asker = std::move(asker)](const Common& common, const Request& request) {
+    constexpr int kTries = 20;
+    auto reply = asker(common, request);
+    for (int tries = 1; !reply && tries < kTries; ++tries) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(200));
+      reply = asker(common, request);
+    }
+    return reply;
+  };
+}
+
 Exit restart_resource(const Common& common, const ResourceOptions& options) {
   const OptionalStatus status = optional_status(common);
   const control::v1::PoolStatus* pool = status ? pool_named(*status, options.pool()) : nullptr;
@@ -80,7 +95,7 @@ Exit restart_resource(const Common& common, const ResourceOptions& options) {
   const std::uint64_t decision = reply->command().decision();
   if (remote) reply->mutable_command()->set_decision(0);  // `hapair why` on this node would not find it
   const Wait wait = [&](const Common& same, const control::v1::CommandReply&) {
-    return wait_for_restart(same, decision, options, asker);
+    return wait_for_restart(same, decision, options, remote ? with_retries(asker) : asker);
   };
   return report_command(common, reply->command(), options.wait ? wait : Wait());
 }

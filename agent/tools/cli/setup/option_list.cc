@@ -89,7 +89,8 @@ std::expected<OptionList, std::string> split_pool_options(std::string_view text)
     if (std::string_view rest = text;
         quoted && name == "export" && !text.empty() && !text.starts_with(',') && take_option_name(rest).empty())
       value = "\"" + *value + "\" " + take_pool_item(text, true);
-    if (name.empty() && !options.empty() && (options.back().first == "clients" || options.back().first == "export")) {
+    const std::string earlier = options.empty() ? "" : options.back().first;
+    if (name.empty() && (earlier == "clients" || earlier == "export" || earlier == "versions")) {
       options.back().second += "," + *value;
     } else {
       options.emplace_back(name, std::move(*value));

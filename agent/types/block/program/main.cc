@@ -1,15 +1,17 @@
 // hapair-block: the actions of the resource agents iscsi-target, nvme-target and nvme-port. It reads the resource's
 // parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "agent/types/block/backing_disks.h"
-#include "agent/types/block/port_eviction.h"
 #include "agent/types/iscsi/lio_target.h"
 #include "agent/types/nvme/nvme_target.h"
 #include "ccm/base/escape.h"
+#include "ccm/base/port_eviction.h"
 
 namespace hapair::block {
 namespace {
@@ -30,6 +32,13 @@ int report(const Outcome& outcome, int failure = kFailed) {
   return outcome ? 0 : failure;
 }
 
+// The monitor's timeout decides how long is too long.
+void wait_while_stuck(const KernelTarget& target) {
+  if (!target.is_stuck()) return;
+  std::fputs("the kernel's target accepts no logins, because its login thread is blocked\n", stderr);
+  while (target.is_stuck()) std::this_thread::sleep_for(std::chrono::seconds(1));
+}
+
 // A probe changes nothing. A recurring monitor also restores what was changed by hand, and takes a new secret or size.
 int monitor(const KernelTarget& target, const std::vector<Disk>& disks) {
   const KernelTarget::State state = target.state();
@@ -37,6 +46,7 @@ int monitor(const KernelTarget& target, const std::vector<Disk>& disks) {
   if (state == KernelTarget::State::partial) return report(std::unexpected("the target is only partly set up"));
   if (std::atoi(parameter("CRM_meta_interval").c_str()) == 0) return 0;
   if (const Outcome read = read_disks(disks); !read) return report(read);
+  wait_while_stuck(target);
   if (const Outcome applied = target.apply(); !applied) return report(applied, kDegraded);
   const std::string warning = target.warning();
   return warning.empty() ? 0 : report(std::unexpected(warning), kDegraded);

@@ -108,6 +108,13 @@ TEST_F(RecipeDigests, StayTheSame) {
   for (const std::string name : {"disk", "lvm", "zfs", "drbd", "adopted", "nfs", "smb", "iscsi", "nvme"}) {
     nlohmann::json given = least();
     given.update(nlohmann::json::parse(std::ifstream(HAPAIR_SOURCE "/tests/config/recipes/" + name + ".json")));
+    // The digests are those of the pools that earlier releases wrote.
+    for (nlohmann::json& pool : given["pools"]) {
+      for (nlohmann::json& resource : pool["resources"]) {
+        if (!resource.contains("parameters")) continue;
+        for (const char* added : {"reservations", "versions"}) resource["parameters"].erase(added);
+      }
+    }
     for (nlohmann::json& pool : given["pools"]) {
       pool["resources"][0]["parameters"].erase("verify_partner");  // new in 0.4.0
       for (nlohmann::json& resource : pool["resources"]) {

@@ -70,6 +70,7 @@ class MemoryDisk {
       case ReserveOutAction::release:
         if (holder == from) holder.reset();
         return true;
+      case ReserveOutAction::preempt:
       case ReserveOutAction::preempt_and_abort:
         return preempt(from, command.subject);
       case ReserveOutAction::register_key:
@@ -87,6 +88,8 @@ class MemoryDisk {
         return "reserve";
       case ReserveOutAction::release:
         return "release";
+      case ReserveOutAction::preempt:
+        return "preempt";
       case ReserveOutAction::preempt_and_abort:
         return "preempt_and_abort";
       case ReserveOutAction::register_key:
@@ -117,6 +120,7 @@ class DiskOfNode final : public ReservableDisk {
   std::function<void()> before_read = [] {};    // another node's doing, in between
   std::map<std::size_t, std::size_t> nexus_of;  // by path, where the two numbers differ
   std::expected<std::string, std::string> refreshed;
+  bool new_path = false;
 
   [[nodiscard]] const std::string& name() const override { return name_; }
   [[nodiscard]] std::size_t paths() const override { return paths_; }
@@ -139,6 +143,7 @@ class DiskOfNode final : public ReservableDisk {
     return {};
   }
   [[nodiscard]] bool paused() const override { return paused_; }
+  [[nodiscard]] bool has_new_path() const override { return new_path; }
   [[nodiscard]] TestedPaths tested() const override { return tested_; }
   void set_tested(const TestedPaths& tested) override { tested_ = tested; }
   std::expected<std::string, std::string> refresh() override { return refreshed; }

@@ -1,0 +1,18 @@
+// LIO empties a LUN's file of registrations before it writes the new text, so a power loss between the two would undo
+// all of them. The keeper is a process that holds each such open until it has saved the last complete text.
+//
+// It lets one write happen at a time. So the copy has every change that was acknowledged before the write began.
+// Without the keeper, the kernel does not wait, and the files are still written.
+#pragma once
+
+#include <string>
+#include "agent/types/block/configfs.h"
+
+namespace hapair::block {
+
+// Starts it, unless one has this lock file. It copies from the folder `current` to the folder `previous`. The process
+// must not have other threads yet.
+Outcome start_copy_keeper(const std::string& current, const std::string& previous, const std::string& lock_path);
+Outcome stop_copy_keeper(const std::string& lock_path);
+
+}  // namespace hapair::block

@@ -1,0 +1,88 @@
+"""What `hapair pool connect --for` prints. UPDATE_GOLDEN=1 rewrites recipes/clients.txt.
+
+usage: client_guides_test.py BUILD_FOLDER"""
+
+import os
+import re
+import sys
+import unittest
+from pathlib import Path
+
+import recipes_test
+
+GOLDEN = Path(__file__).resolve().parent / "recipes/clients.txt"
+CLIENTS = ("proxmox", "libvirt", "esxi", "windows")
+POOLS = ("lvm=vg0/data,directory=/srv/a,ip=192.0.2.10/24,service=nfs",
+         "lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs,clients=*(rw,no_root_squash),versions=4.0,4.1",
+         "lvm=vg2/data,directory=/srv/c,ip=192.0.2.12/24,service=smb,share=Bob's files",
+         "lvm=vg3/data,ip=192.0.2.13/24,service=iscsi,target=iqn.2026-01.org.example:a,block_size=4096",
+         "lvm=vg4/data,state=/dev/vg4/state,ip=192.0.2.14/24,ip=2001:db8::14/64,service=iscsi,block_size=512,"
+         "target=iqn.2026-01.org.example:b",
+         "lvm=vg5/data,ip=192.0.2.15/24,service=nvme,target=nqn.2026-01.org.example:c")
+
+
+class ClientGuides(recipes_test.WithAgents):
+    def guide(self, pool, client):
+        done = self.files.run("--config", self.file, "pool", "connect", f"Pool_{pool}", "--for", client)
+        return f"== Pool_{pool} for {client}: {done.returncode}\n{done.stdout}{done.stderr}"
+
+    def edit(self, old, new):
+        text, count = re.subn(old, new, self.file.read_text())
+        self.assertGreater(count, 0, old)
+        self.file.write_text(text)
+
+    def test_each_service_for_each_client(self):
+        self.init(*POOLS, more=("--fence", "/bin/true", "--partner-fence", "/bin/true"))
+        text = "\n".join(self.guide(pool, client) for pool in range(len(POOLS)) for client in CLIENTS)
+        if os.environ.get("UPDATE_GOLDEN"):
+            GOLDEN.write_text(text)
+        self.assertEqual(text, GOLDEN.read_text())
+
+    def test_the_timeouts_follow_the_configuration(self):
+        def hold_time():
+            return int(re.search(r"MaxRequestHoldTime -Value (\d+)", self.guide(0, "windows"))[1])
+        self.init(POOLS[3])
+        self.edit('"name": "target",', '"name": "target", "start_timeout_ms": 100000,')
+        before = hold_time()
+        self.edit("100000", "150000")
+        self.assertEqual(hold_time(), before + 50)
+        self.assertIn("add the wait for an operator's command", self.guide(0, "windows"))
+
+    def test_windows_is_warned_of_a_long_chap_secret(self):
+        secret = Path(self.files.folder, "chap")
+        for length, warns in ((12, False), (16, False), (17, True)):
+            secret.write_text("user " + "s" * length)
+            secret.chmod(0o600)
+            self.init(f"{POOLS[3]},chap_file={secret}")
+            self.assertEqual("12 to 16 characters; change" in self.guide(0, "windows"), warns, length)
+
+
+class NewDefaults(recipes_test.WithAgents):
+    def test_a_state_volume_is_mounted_before_the_target_and_keeps_the_identity(self):
+        self.init(POOLS[4])
+        first = self.resources()
+        self.assertEqual(list(first)[:3], ["lvm", "state", "target"])
+        self.assertEqual(first["target"]["reservations"], first["state"]["directory"])
+        self.init(POOLS[4].replace(",block_size=512", ""))
+        self.assertEqual(self.resources(), first)
+
+    def test_a_folder_that_the_pool_does_not_mount_is_refused(self):
+        self.init(POOLS[3])
+        self.file.write_text(self.file.read_text().replace('"reservations": "none"', '"reservations": "/srv/other"'))
+        done = self.files.run("check", self.file)
+        self.assertEqual(done.returncode, recipes_test.EX_CONFIG)
+        self.assertIn("mounts a file system on /srv/other", done.stdout + done.stderr)
+
+    def test_pools_of_earlier_releases_keep_their_behavior(self):
+        self.init(POOLS[0], POOLS[3])
+        self.assertEqual((self.resources(0)["nfs"]["versions"], self.resources(1)["target"]["reservations"]),
+                         ("3 4.1 4.2", "none"))
+        self.file.write_text(re.sub(r', "(versions|reservations)": "[^"]*"', "", self.file.read_text()))
+        earlier = [self.resources(0), self.resources(1)]
+        self.init(POOLS[0], POOLS[3])
+        self.assertEqual([self.resources(0), self.resources(1)], earlier)
+
+
+if __name__ == "__main__":
+    recipes_test.BUILD_FOLDER = sys.argv.pop(1)
+    unittest.main()
