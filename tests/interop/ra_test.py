@@ -18,6 +18,7 @@ import tempfile
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from ra_alerts import Alerts, OwnAlerts  # noqa: F401
 from ra_fence import FenceAgent, FenceMetadata  # noqa: F401
@@ -265,6 +266,22 @@ class Actions(World):
         self.pair.start("alpha", "hapaird")
         self.pair.wait_until(lambda: self.act("alpha", "monitor") == PROMOTED, "the agent goes on with what runs")
         self.expect("alpha", "stop", SUCCESS)
+
+    def test_a_stop_succeeds_if_hapaird_returns_after_its_demotion_has_failed(self):
+        self.expect("beta", "start", SUCCESS)
+        self.pair.signal("beta", "hapaird", signal.SIGKILL)
+        program = self.pair.path("paused-hapair")
+        with open(program, "w", encoding="utf-8") as file:
+            file.write('#!/bin/sh\n[ "$4" != monitor ] || { touch "$0.waits"; until [ -e "$0.go" ]; do sleep 0.1; done; }\n'
+                       f'exec {hapair_program()} "$@"\n')
+        os.chmod(program, 0o755)
+        with ThreadPoolExecutor() as pool:
+            stop = pool.submit(self.act, "beta", "stop", hapair=program, timeout_ms=120000)
+            self.pair.wait_until(lambda: os.path.exists(f"{program}.waits"), "the demotion has failed")
+            self.pair.start("beta", "hapaird")
+            self.pair.wait_verdict("beta", "alive")
+            os.mknod(f"{program}.go")
+        self.assertEqual(stop.result(), SUCCESS, self.reason)
 
     def test_an_agent_that_never_served_leaves_nothing(self):
         self.expect("beta", "start", SUCCESS)
