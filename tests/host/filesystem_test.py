@@ -312,6 +312,12 @@ class OtherNamespaces(WithDisk):
         nested = self.sandbox(ROOTLESS, 'mount --bind "$0" other', "unshare --map-root-user --mount")
         self.expect_free_after_stop(spared=[self.sandbox(ROOTLESS)], ended=[nested])
 
+    def test_a_stop_waits_while_an_ended_process_flushes_the_last_copy(self):
+        self.must("start")
+        nested = self.sandbox(ROOTLESS, 'mount --bind "$0" other', "unshare --map-root-user --mount")
+        (self.point / "unwritten").write_bytes(bytes(200 << 20))
+        self.expect_free_after_stop(ended=[nested])
+
     def test_an_overlay_on_the_pool_is_detached(self):
         self.must("start")
         for name in ("one", "two"):

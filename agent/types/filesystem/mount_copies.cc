@@ -81,7 +81,7 @@ bool MountCopies::free_disk(Eviction& eviction) {
   }
   std::erase_if(keepers, runs_as_root);
   eviction.signal(keepers);
-  return !keepers.empty() || !found.empty();
+  return !keepers.empty() || !found.empty() || eviction.is_in_progress();
 }
 
 }  // namespace hapair::files

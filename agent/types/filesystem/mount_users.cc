@@ -117,4 +117,14 @@ bool Eviction::signal(const std::set<pid_t>& processes) {
   return asked_.size() > known;
 }
 
+bool Eviction::is_in_progress() const {
+  return std::ranges::any_of(asked_, [](pid_t pid) {
+    const std::string threads = "/proc/" + std::to_string(pid) + "/task/";
+    return std::ranges::any_of(names_in(threads), [&](const std::string& thread) {
+      const std::string status = content_of(threads + thread + "/status");
+      return !status.empty() && !status.contains("\nVmSize:") && !status.contains("\nState:\tZ");
+    });
+  });
+}
+
 }  // namespace hapair::files

@@ -21,6 +21,8 @@ class Eviction {
  public:
   // Returns whether any of them is new.
   bool signal(const std::set<pid_t>& processes);
+  // Whether one of them is exiting. It then shows no mounts or files, although the kernel has yet to release them.
+  [[nodiscard]] bool is_in_progress() const;
   [[nodiscard]] bool grace_is_over() const { return !asked_.empty() && clock_.now() >= kill_at_; }
 
  private:
