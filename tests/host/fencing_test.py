@@ -50,6 +50,9 @@ class Pair(unittest.TestCase):
         except Exception:
             for node in NODES:
                 print("\n".join(f"{node}: {record['text']}" for record in self.pair.records(node)[-40:]))
+            for pool, client in self.world.clients.items():
+                print(pool, self.pair.holder(pool=pool), *map(client.last, ("progress", "session-lost", "dial-failed")))
+            print(f"failed to wait until {what}; the watcher's exit status: {self.world.watcher.process.poll()}")
             raise
 
     def wait_served(self, pool, node):

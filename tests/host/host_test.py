@@ -273,6 +273,13 @@ class TheClient(WorldTest):
         self.assertEqual(result["writes_lost"], 0)
         self.assertEqual(result["slots_checked"], result["writes_acknowledged"])
 
+    def test_writes_to_a_target_that_is_slower_than_its_timeout(self):
+        slow = subprocess.Popen(["strace", "-f", "-o", "/dev/null", "-e", "inject=pwrite64:delay_exit=300ms",
+                                 "-p", str(self.alpha.pids_of("tgtd")[0])], stderr=subprocess.PIPE)
+        self.addCleanup(lambda: (slow.terminate(), slow.communicate()))
+        self.assertIn(b"attached", slow.stderr.readline())
+        self.assertEqual(self.write_some(12)["writes_lost"], 0)
+
     def test_catches_a_lost_write_a_misplaced_one_and_a_torn_one(self):
         self.write_some(300)
         self.in_node(self.alpha, f"dd if=/dev/zero of={self.pool.backing} bs={BLOCK_BYTES} count=1 seek=7 conv=notrunc 2>&1")

@@ -18,13 +18,15 @@ constexpr iscsi::Timeouts kWaitLimit{
 
 }  // namespace
 
+IscsiReads::IscsiReads(iscsi::Target target) : target_(std::move(target)), timeouts_(kWaitLimit) {}
+
 std::string IscsiReads::once() {
   using State = iscsi::Session::State;
   const SystemClock clock;
   bool asked = false;
   answered_ = false;
   const auto done = [this](Instant, std::uint64_t, bool ok) { answered_ = ok; };
-  if (!session_) session_ = std::make_unique<iscsi::Session>(target_, kWaitLimit, clock.now(), done);
+  if (!session_) session_ = std::make_unique<iscsi::Session>(target_, timeouts_, clock.now(), done);
   while (!answered_ && session_->state() != State::failed) {
     if (session_->state() == State::ready && !asked) {
       asked = true;
@@ -37,6 +39,7 @@ std::string IscsiReads::once() {
   }
   if (answered_) return {};
   const std::string why = session_->reason();
+  timeouts_ = session_->next_timeouts(kWaitLimit);
   session_.reset();
   return why;
 }

@@ -11,7 +11,7 @@ namespace hapair::drills {
 
 class IscsiReads {
  public:
-  explicit IscsiReads(iscsi::Target target) : target_(std::move(target)) {}
+  explicit IscsiReads(iscsi::Target target);
 
   // One read, after a login if needed. Returns the error, or an empty string. After an error, the next call logs in
   // again.
@@ -19,6 +19,7 @@ class IscsiReads {
 
  private:
   iscsi::Target target_;
+  iscsi::Timeouts timeouts_;
   std::unique_ptr<iscsi::Session> session_;
   std::vector<std::byte> block_;
   bool answered_ = false;

@@ -7,6 +7,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cstring>
 #include <list>
 
@@ -53,6 +54,7 @@ struct Session::Impl {
   int block_bytes = 512;
   std::list<Operation> operations;  // in the order of sending, so the first one's deadline is the earliest
   bool closing = false;
+  bool has_answered = false;  // an operation
 
   void fail(const std::string& why) {
     if (state == State::failed) return;
@@ -123,6 +125,7 @@ struct Session::Impl {
     scsi_free_scsi_task(task);
     if (impl->closing) return;
     std::erase_if(impl->operations, [&](const Operation& other) { return &other == operation; });
+    impl->has_answered = true;
     impl->done(impl->now, tag, ok);
   }
 
@@ -170,6 +173,15 @@ const std::string& Session::reason() const { return impl_->reason; }
 int Session::fd() const { return impl_->iscsi != nullptr ? iscsi_get_fd(impl_->iscsi) : -1; }
 std::uint64_t Session::capacity_bytes() const { return impl_->capacity; }
 int Session::block_bytes() const { return impl_->block_bytes; }
+
+Timeouts Session::next_timeouts(const Timeouts& usual) const {
+  constexpr Duration kLongest = std::chrono::seconds(10);
+  if (impl_->has_answered) return usual;
+  Timeouts next = impl_->wait_limit;
+  if (!impl_->operations.empty() && impl_->now >= impl_->operations.front().deadline)
+    next.operation = std::min(2 * next.operation, kLongest);
+  return next;
+}
 
 short Session::events() const {
   if (impl_->iscsi == nullptr || impl_->state == State::failed) return 0;

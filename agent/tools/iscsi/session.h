@@ -43,6 +43,9 @@ class Session {
 
   [[nodiscard]] State state() const;
   [[nodiscard]] const std::string& reason() const;  // set for `failed`
+  // The timeouts for the session that replaces this one. A target that accepts a login but answers no operation in
+  // time is slow, so it gets more time. Otherwise each new session would only lengthen its queue.
+  [[nodiscard]] Timeouts next_timeouts(const Timeouts& usual) const;
   [[nodiscard]] int fd() const;
   [[nodiscard]] short events() const;
   // Handles socket events, and fails the session if its login or oldest operation has timed out.

@@ -22,7 +22,7 @@ Load::Load(LoadPlan plan, std::uint64_t run, Ledger ledger, Say say)
 void Load::dial(Instant now) {
   ++result_.dials;
   was_ready_ = false;
-  session_ = std::make_unique<iscsi::Session>(plan_.target, iscsi::Timeouts{}, now,
+  session_ = std::make_unique<iscsi::Session>(plan_.target, timeouts_, now,
                                               [this](Instant t, std::uint64_t tag, bool ok) { on_done(t, tag, ok); });
 }
 
@@ -33,6 +33,7 @@ void Load::lose_session(Instant now) {
         {"event", was_ready_ ? "session-lost" : "dial-failed"}, {"when_ns", ns_of(now)}, {"reason", last_reason_}}
              .dump());
   }
+  timeouts_ = session_->next_timeouts({});
   session_.reset();
   redial_at_ = now + iscsi::kRedialAfter;
   for (const auto& write : under_way_) write->sent = false;

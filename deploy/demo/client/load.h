@@ -78,6 +78,7 @@ class Load {
   Say say_;
   LoadResult result_;
   std::unique_ptr<iscsi::Session> session_;
+  iscsi::Timeouts timeouts_;
   bool was_ready_ = false;
   Instant redial_at_;
   Instant next_write_;

@@ -28,7 +28,7 @@ class Reading {
   // Returns why the session ended, or an empty string if everything was read.
   std::string go_on(const iscsi::Target& target, const SystemClock& clock) {
     under_way_ = false;
-    iscsi::Session session(target, {}, clock.now(), [this](Instant, std::uint64_t, bool ok) {
+    iscsi::Session session(target, timeouts_, clock.now(), [this](Instant, std::uint64_t, bool ok) {
       under_way_ = false;
       if (ok) check();
     });
@@ -36,7 +36,10 @@ class Reading {
       pollfd fd{session.fd(), session.events(), 0};
       ::poll(&fd, 1, 10);
       session.service(clock.now(), fd.revents);
-      if (session.state() == iscsi::Session::State::failed) return session.reason();
+      if (session.state() == iscsi::Session::State::failed) {
+        timeouts_ = session.next_timeouts({});
+        return session.reason();
+      }
       if (session.state() != iscsi::Session::State::ready || under_way_ || finished()) continue;
       if (session.capacity_bytes() < end_ * kBlockBytes) return "the LUN is smaller than what was written";
       under_way_ = true;
@@ -63,6 +66,7 @@ class Reading {
   const Demands& demands_;
   Verification& into_;
   std::vector<std::byte> buffer_;
+  iscsi::Timeouts timeouts_;
   std::uint64_t next_ = 0;
   std::uint64_t end_ = 0;
   std::uint64_t count_ = 0;
