@@ -585,6 +585,7 @@ control::v1::StatusReply Agent::status_without_health() {
 control::v1::StatusReply Agent::status() {
   control::v1::StatusReply reply = status_without_health();
   *reply.mutable_health() = health_->assess(reply);
+  describe_setup(config_, reply);
   describe_uncovered(config_, reply);
   describe_recent_fences(engine_, clock_->now(), reply);
   return reply;

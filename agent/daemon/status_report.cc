@@ -9,6 +9,7 @@
 
 #include "agent/base/os/printable.h"
 #include "agent/config/pacemaker_config.h"
+#include "agent/config/recommended_setup.h"
 #include "agent/config/uncovered.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/daemon/partner_problem.h"
@@ -343,6 +344,14 @@ void describe_recent_fences(const Engine& engine, Instant now, control::v1::Stat
       fmt::format("{} has fenced {} {} in the last {} min{}", config.self.view(), config.partner.view(),
                   count == 1 ? "once" : fmt::format("{} times", count), config.policy.fence_window / kMinute,
                   left ? fmt::format("; fencing.limit allows {} more", *left) : ""));
+}
+
+void describe_setup(const AgentConfig& config, control::v1::StatusReply& reply) {
+  const SetupMatch match = nearest_setup(config);
+  control::v1::Setup& setup = *reply.mutable_setup();
+  setup.set_name(match.name);
+  setup.mutable_lacks()->Assign(match.lacks.begin(), match.lacks.end());
+  setup.set_text(match.text());
 }
 
 void describe_uncovered(const AgentConfig& config, control::v1::StatusReply& reply) {

@@ -23,6 +23,7 @@ void describe_partner(const Engine& engine, const PartnerLink& link, const Agent
 void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, const ConnectionMirror& connections,
                     control::v1::StatusReply& reply);
 void describe_recent_fences(const Engine& engine, Instant now, control::v1::StatusReply& reply);
+void describe_setup(const AgentConfig& config, control::v1::StatusReply& reply);
 void describe_uncovered(const AgentConfig& config, control::v1::StatusReply& reply);
 
 }  // namespace hapair::agent

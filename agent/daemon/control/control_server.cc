@@ -282,6 +282,10 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
   connection.on_behalf = printable_line(request.on_behalf(), kMaxOnBehalfBytes);
   switch (request.what_case()) {
     case Request::kStatus:
+      if (request.status().health_only()) {
+        *reply.mutable_status()->mutable_health() = handler_->status().health();
+        break;
+      }
       *reply.mutable_status() = handler_->status();
       *reply.mutable_status()->mutable_control() = counters();
       if (request.status().clients()) handler_->add_clients(*reply.mutable_status());

@@ -82,14 +82,14 @@ std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string
   }
 }
 
-OptionalStatus optional_status(const Common& common) {
+OptionalStatus optional_status(const Common& common, const control::v1::StatusRequest& parts) {
   auto client = connect(common, kWaitLimit);
   if (!client) return std::unexpected(client.error().text);
   Request request;
-  request.mutable_status();
-  const auto reply = client->ask(request);
+  *request.mutable_status() = parts;
+  auto reply = client->ask(request);
   if (!reply) return std::unexpected(reply.error().text);
-  return reply->status();
+  return std::move(*reply->mutable_status());
 }
 
 }  // namespace hapair::cli

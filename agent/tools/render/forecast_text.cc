@@ -4,6 +4,7 @@
 
 #include "agent/config/forecast.h"
 #include "agent/config/limits.h"
+#include "agent/config/recommended_setup.h"
 #include "agent/config/takeover_timeline.h"
 #include "agent/config/uncovered.h"
 
@@ -41,6 +42,15 @@ std::string forecast_text(const agent::AgentConfig& config, const Style& style) 
     out += "  " + padded(most, 18) + "  " + wrapped(step.what, 22, style.width) + "\n";
   }
   return out + uncovered_text(config, style);
+}
+
+std::string setup_text(const agent::AgentConfig& config, const Style& style) {
+  return wrapped(agent::nearest_setup(config).text(), 0, style.width) + "\n";
+}
+
+Json setup_json(const agent::AgentConfig& config) {
+  const agent::SetupMatch match = agent::nearest_setup(config);
+  return {{"name", match.name}, {"lacks", match.lacks}, {"text", match.text()}};
 }
 
 std::string uncovered_text(const agent::AgentConfig& config, const Style& style) {

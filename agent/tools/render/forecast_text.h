@@ -13,6 +13,9 @@ namespace hapair::cli {
 
 std::string forecast_text(const agent::AgentConfig& config, const Style& style);
 Json forecast_json(const agent::AgentConfig& config);
+// Which recommended setup the configuration has, or what it lacks for one.
+std::string setup_text(const agent::AgentConfig& config, const Style& style);
+Json setup_json(const agent::AgentConfig& config);
 // The failures that would need an operator. The text is empty if there are none.
 std::string uncovered_text(const agent::AgentConfig& config, const Style& style);
 Json uncovered_json(const agent::AgentConfig& config);

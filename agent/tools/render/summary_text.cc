@@ -106,6 +106,7 @@ std::string summary_text(const control::v1::StatusReply& status, const Style& st
     attention += fmt::format("\n{}\nNext: {}\n",
                              wrapped("On " + status.node() + ": " + status.reason(), 0, style.width), status.to_do());
   return verdict_text(health, style) + "\n" + node_table(health, style) + "\n" + pool_table(health.pools(), style) +
+         (status.has_setup() ? "\n" + wrapped(status.setup().text(), 0, style.width) + "\n" : "") +
          (attention.empty() ? "" : "\n" + attention);
 }
 

@@ -7,7 +7,9 @@ namespace hapair::cli {
 namespace {
 
 Exit show_health(const Common& common) {
-  const OptionalStatus status = optional_status(common);
+  control::v1::StatusRequest parts;
+  parts.set_health_only(true);
+  const OptionalStatus status = optional_status(common, parts);
   control::v1::Health health;
   if (status && status->has_health()) {
     health = status->health();

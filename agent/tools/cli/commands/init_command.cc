@@ -270,6 +270,7 @@ Exit initialise(Common common, const InitOptions& options) {
             {"drbd", first_copy_commands(plan->pools)},
             {"connect", connect},
             {"protection", protection},
+            {"setup", config ? setup_json(*config) : Json()},
             {"access", reviewed.access},
             {"warnings", reviewed.warnings},
             {"uncovered", config ? uncovered_json(*config) : Json::array()},
@@ -279,6 +280,7 @@ Exit initialise(Common common, const InitOptions& options) {
   };
   show("Written:", written);
   show("Protection (--without declines a part):", protection);
+  if (config && !common.json) print("\n" + setup_text(*config, style_of_terminal()));
   show("Access:", reviewed.access);
   show("Warnings:", reviewed.warnings);
   if (config && !common.json) print(uncovered_text(*config, style_of_terminal()));

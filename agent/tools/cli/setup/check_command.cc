@@ -195,6 +195,7 @@ Exit check(const Common& common, const std::string& file) {
       json["access"] = found.access;
       add_watchdog(*config, json);
       json.update(forecast_json(*config));
+      json["setup"] = setup_json(*config);
       json["lease_gain"] = lease_gain_json(lease_gain_of(*config));
       json.update(quorum_json(quorum));
     }
@@ -204,7 +205,7 @@ Exit check(const Common& common, const std::string& file) {
     print(verdict_text(file, warnings_of(*config, quorum, found), style) +
           "Key fingerprint: " + key_fingerprint(config->pair.key_file) + ". Verify that it matches on the partner.\n" +
           (config->fencing.devices.empty() ? "" : "The fence devices were not contacted. Run: hapair fence test\n") +
-          reservations_text(reservations) + access_text(found.access, style) +
+          reservations_text(reservations) + setup_text(*config, style) + access_text(found.access, style) +
           watchdog_limits_text(*config, file, style) + forecast_text(*config, style) +
           lease_gain_text(lease_gain_of(*config), style) + quorum_text(quorum, style));
   }
