@@ -235,6 +235,7 @@ void Agent::apply(EngineOutput output) {
   for (const Command& command : output.commands) {
     if (goes_first(command)) run(command);
   }
+  link_.set_proven_down(engine_.partner_known_down());
   if (output.publish) {
     ccm::AgentBlockLayout block = engine_.block();
     set_node_field(block, NodeField::relay_wanted, relay_.wanted() ? 1 : 0);

@@ -25,9 +25,10 @@ ccm::Permit permit_of(const ccm::PoolEntryLayout& entry) {
 
 }  // namespace
 
-ccm::AgentViewLayout consumer_view(Verdict partner, const ccm::AgentBlockLayout& block) {
+ccm::AgentViewLayout consumer_view(Verdict partner, bool proven_down, const ccm::AgentBlockLayout& block) {
   ccm::AgentViewLayout view;
   view.partner_state = std::to_underlying(partner);
+  view.partner_proven_down = proven_down;
   ccm::put_name(view.partner_state_name, text_of(partner));
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     const ccm::PoolEntryLayout& entry = block.pools.at(i);

@@ -7,6 +7,6 @@
 namespace hapair::agent {
 
 // `block` is this node's own status.
-ccm::AgentViewLayout consumer_view(heartbeat::Verdict partner, const ccm::AgentBlockLayout& block);
+ccm::AgentViewLayout consumer_view(heartbeat::Verdict partner, bool proven_down, const ccm::AgentBlockLayout& block);
 
 }  // namespace hapair::agent

@@ -227,8 +227,13 @@ void PartnerLink::report(const heartbeat::Assessment& assessment) {
   listener_->partner_assessed(assessment);
 }
 
+void PartnerLink::set_proven_down(bool proven) {
+  if (std::exchange(proven_down_, proven) != proven) show_consumers();
+}
+
 void PartnerLink::show_consumers() {
-  if (client_ && published_) client_->publish(consumer_view(watch_.assessment().verdict, published_->agent));
+  if (client_ && published_)
+    client_->publish(consumer_view(watch_.assessment().verdict, proven_down_, published_->agent));
 }
 
 bool PartnerLink::rails_silent() const { return watch_.assessment().verdict == heartbeat::Verdict::interconnect_lost; }

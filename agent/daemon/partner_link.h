@@ -59,6 +59,7 @@ class PartnerLink final : public Poisoner {
   void publish(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension = {});
   // Tells the partner whether hapaird refused its configuration file. It is sent again after ccmd restarts.
   void set_refused_config(bool refused);
+  void set_proven_down(bool proven);  // for the consumers of ccmd
   // Empty while ccmd is not connected.
   [[nodiscard]] std::string ccm_version() const;
   // The phase is sent again after ccmd restarts. A refused one is returned as an error and not repeated.
@@ -122,6 +123,7 @@ class PartnerLink final : public Poisoner {
   BeatTimes beat_times_;
   std::optional<ccm::Client> client_;
   std::optional<ccm::AgentStatusLayout> published_;
+  bool proven_down_ = false;
   bool refused_config_ = false;
   std::optional<ccm::BootPhase> phase_;
   bool feed_given_ = false;                    // feed() was called

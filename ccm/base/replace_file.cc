@@ -20,16 +20,17 @@ std::expected<void, std::string> replace_file(const std::string& path, std::stri
 
 std::expected<void, std::string> replace_entry(const std::string& path, std::string_view content, Durability durability,
                                                unsigned mode) {
-  return replace_entry_by(path, durability, mode, [content](const Fd& file) {
+  return replace_entry_by(path, path, durability, mode, [content](const Fd& file) {
     errno = ENOSPC;  // a short write does not set errno
     return ::write(file.get(), content.data(), content.size()) == std::ssize(content);
   });
 }
 
-std::expected<void, std::string> replace_entry_by(const std::string& path, Durability durability, unsigned mode,
+std::expected<void, std::string> replace_entry_by(const std::string& path, const std::string& prefix,
+                                                  Durability durability, unsigned mode,
                                                   const std::function<bool(const Fd&)>& write) {
   const std::filesystem::path target = path;
-  std::string temporary = target.string() + ".XXXXXX~";
+  std::string temporary = prefix + ".XXXXXX~";
   const Fd file(::mkostemps(temporary.data(), 1, O_CLOEXEC));
   if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
   const bool durable = durability == Durability::on_disk;

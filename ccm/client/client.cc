@@ -121,9 +121,22 @@ constexpr std::uint64_t whole_pages(std::uint64_t bytes) { return (bytes + 4095)
 
 using KeptMemories = std::array<std::optional<KeptMemory>, kMaxClientPorts>;
 
-std::expected<KeptMemories, ClientError> open_files(const PortsRequest& request, KeptMemory::Request each) {
-  constexpr std::uint64_t kFourGib = std::uint64_t{1} << 32U;
+// Undoes the opening of the files that no port has taken.
+struct PendingFiles {
+  PendingFiles() = default;
+  PendingFiles(const PendingFiles&) = delete;
+  PendingFiles& operator=(const PendingFiles&) = delete;
+  ~PendingFiles() {
+    for (const auto& each : kept) {
+      if (each) each->undo_open();
+    }
+  }
+
   KeptMemories kept;
+};
+
+std::expected<void, ClientError> open_files(const PortsRequest& request, KeptMemories& kept, KeptMemory::Request each) {
+  constexpr std::uint64_t kFourGib = std::uint64_t{1} << 32U;
   for (each.port = 0; each.port < kMaxClientPorts; ++each.port) {
     each.path = request.files.at(each.port);
     if (each.path.empty()) continue;
@@ -134,7 +147,7 @@ std::expected<KeptMemories, ClientError> open_files(const PortsRequest& request,
     if (!opened) return std::unexpected(refused(opened.error()));
     kept.at(each.port).emplace(std::move(*opened));
   }
-  return kept;
+  return {};
 }
 
 std::expected<void, ClientError> send_request(int socket, const PortsRequest& request, const KeptMemories& kept) {
@@ -345,23 +358,21 @@ const std::string& Client::ccm_version() const { return state_->ccm_version; }
 
 std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& request, Duration patience) {
   if (!state_->extended && !std::ranges::all_of(request.files, &std::string::empty)) return std::unexpected(too_old());
-  auto kept = open_files(request, {.path = {},
-                                   .run_dir = state_->run_dir,
-                                   .consumer = state_->name,
-                                   .memory_bytes = whole_pages(request.memory_bytes),
-                                   .patience = patience});
-  if (!kept) return std::unexpected(kept.error());
-  if (auto sent = send_request(state_->socket.get(), request, *kept); !sent) return std::unexpected(sent.error());
+  PendingFiles files;
+  const auto opened = open_files(request, files.kept,
+                                 {.path = {},
+                                  .run_dir = state_->run_dir,
+                                  .consumer = state_->name,
+                                  .memory_bytes = whole_pages(request.memory_bytes),
+                                  .patience = patience});
+  if (!opened) return std::unexpected(opened.error());
+  if (auto sent = send_request(state_->socket.get(), request, files.kept); !sent) return std::unexpected(sent.error());
   const SystemClock clock;
   const Instant deadline = clock.now() + patience;
   auto made = receive_or_hang_up(state_->socket.get(), patience);
   if (!made) return std::unexpected(made.error());
-  if (made->packet.message == static_cast<std::uint32_t>(ClientMessage::refuse)) {
-    for (const auto& each : *kept) {
-      if (each) each->discard_if_fresh();
-    }
+  if (made->packet.message == static_cast<std::uint32_t>(ClientMessage::refuse))
     return std::unexpected(refusal_of(made->packet));
-  }
   const ClientError strange =
       broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade");
   if (made->packet.message != static_cast<std::uint32_t>(ClientMessage::ports_made) || made->fd_count != 2 ||
@@ -380,12 +391,12 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
     }
     auto state = Port::State::map(one->fds[0], one->fds[1]);
     if (!state) return std::unexpected(broken(state.error()));
-    if (kept->at(i)) (*state)->memory.exclude_from_children();
-    (*state)->kept = std::move(kept->at(i));
+    if (files.kept.at(i)) (*state)->memory.exclude_from_children();
     ports.ports_.push_back(Port::State::port_of(std::move(*state)));
   }
   if (auto started = ports.start(state_->socket.get(), request.direct); !started)
     return std::unexpected(broken(started.error()));
+  for (std::uint32_t i = 0; i < request.ports; ++i) ports.ports_.at(i).state_->kept.swap(files.kept.at(i));
   if (request.ends_with_process) state_->not_inherited = keep_from_children(state_->socket.get());
   return ports;
 }

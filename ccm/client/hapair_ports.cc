@@ -92,6 +92,7 @@ hapair_partner partner_in(const hapair::ccm::PairViewLayout& view) {
   hapair_partner partner{};
   partner.state = view.agent.partner_state;
   partner.connected = view.partner.connected;
+  partner.proven_down = view.agent.partner_proven_down;
   partner.phase = static_cast<int>(view.partner.phase);
   std::ranges::copy(view.partner.boot_id, partner.boot_id);
   partner.heartbeat = view.heartbeat;

@@ -156,8 +156,9 @@ enum {
   HAPAIR_PHASE_PANICKED = 8
 };
 struct hapair_partner {
-  int state;     /* HAPAIR_PARTNER_ALIVE etc. */
-  int connected; /* a rail to the partner's ccmd works */
+  int state;       /* HAPAIR_PARTNER_ALIVE etc. */
+  int connected;   /* a rail to the partner's ccmd works */
+  int proven_down; /* hapaird has proof that the partner serves no pool, such as a fence or an expired lease */
   /* The rest is from the last authenticated heartbeat over a rail, and zero if there was none. */
   int phase; /* HAPAIR_PHASE_EARLY etc. */
   unsigned char boot_id[16];

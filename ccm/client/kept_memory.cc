@@ -143,6 +143,17 @@ std::expected<void, std::string> KeptMemory::lock_working_copy(const Request& re
   return {};
 }
 
+std::string KeptMemory::unfinished_prefix() const { return disk_path_ + "." + std::to_string(label_.id); }
+
+// A crash during a save leaves a file that may be as large as the port.
+void KeptMemory::remove_unfinished_saves() const {
+  std::error_code error;
+  for (std::filesystem::directory_iterator each(std::filesystem::path(disk_path_).parent_path(), error);
+       !error && each != end(each); each.increment(error)) {
+    if (each->path().native().starts_with(unfinished_prefix() + ".")) ::unlink(each->path().c_str());
+  }
+}
+
 // The working copy gets its label last, so one without is unfinished.
 std::expected<void, std::string> KeptMemory::fill_working_copy(const Fd& file, const MemoryLabel& saved) {
   if (const auto own = read_label(memory_, label_); own && *own) {
@@ -153,7 +164,7 @@ std::expected<void, std::string> KeptMemory::fill_working_copy(const Fd& file, c
   auto filled = provide_pages(copy_path_);
   if (filled && saved.saved != 0) filled = load(file, saved);
   if (filled && !write_label(memory_, label_, label_.memory_bytes)) filled = std::unexpected(errno_text(copy_path_));
-  if (!filled && saved.saved == 0) discard_if_fresh();
+  if (!filled && saved.saved == 0) undo_open();
   if (!filled) ::unlink(copy_path_.c_str());
   return filled;
 }
@@ -161,6 +172,7 @@ std::expected<void, std::string> KeptMemory::fill_working_copy(const Fd& file, c
 std::expected<void, std::string> KeptMemory::open_on_disk(const Request& request) {
   if (!on_tmpfs(request.run_dir)) return std::unexpected("a file on a disk needs ccmd's run_dir to be on tmpfs");
   if (auto locked = lock_working_copy(request); !locked) return locked;
+  remove_unfinished_saves();
   Fd file;
   const auto found = open_disk_file(file);  // the previous consumer may have saved it meanwhile
   if (!found) return std::unexpected(found.error());
@@ -187,7 +199,8 @@ std::expected<void, std::string> KeptMemory::load(const Fd& file, const MemoryLa
   return {};
 }
 
-void KeptMemory::discard_if_fresh() const {
+void KeptMemory::undo_open() const {
+  if (contents_ == PortContents::saved) ::unlink(copy_path_.c_str());
   if (contents_ != PortContents::fresh) return;
   (void)!::ftruncate(memory_.get(), 0);
   if (disk_path_.empty()) return;
@@ -215,7 +228,7 @@ std::expected<void, std::string> KeptMemory::save(std::span<const std::byte> mem
 
 // The partner may write meanwhile, so the checksum is of a copy.
 std::expected<void, std::string> KeptMemory::write(std::span<const std::byte> memory, std::uint8_t saved) const {
-  return replace_entry_by(disk_path_, Durability::on_disk, 0600, [&](const Fd& file) {
+  return replace_entry_by(disk_path_, unfinished_prefix(), Durability::on_disk, 0600, [&](const Fd& file) {
     MemoryLabel label = label_;
     label.saved = saved;
     std::vector<std::byte> chunk;

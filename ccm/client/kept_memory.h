@@ -40,14 +40,17 @@ class KeptMemory {
   [[nodiscard]] std::expected<void, std::string> save(std::span<const std::byte> memory) const;
   // Saves a file on a disk once ccmd has closed the port, and removes its working copy. Unmap the memory first.
   void close();
-  // Empties what open() has created, after ccmd has refused the port. The next request may then have another size.
-  void discard_if_fresh() const;
+  // Undoes open() if the client does not get its ports. The next request then finds the same contents, and may have
+  // another size if they were fresh.
+  void undo_open() const;
 
  private:
   std::expected<void, std::string> open_in_memory(const std::string& path, Duration patience);
   std::expected<void, std::string> open_on_disk(const Request& request);
   // The label is empty for an empty file.
   std::expected<std::optional<MemoryLabel>, std::string> open_disk_file(Fd& file) const;
+  [[nodiscard]] std::string unfinished_prefix() const;
+  void remove_unfinished_saves() const;
   std::expected<void, std::string> lock_working_copy(const Request& request);
   std::expected<void, std::string> fill_working_copy(const Fd& file, const MemoryLabel& saved);
   std::expected<void, std::string> load(const Fd& file, const MemoryLabel& saved);

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "ccm/base/time.h"
 #include "ccm/base/unix_socket.h"
 #include "ccm/wire/observation.h"
 
@@ -39,7 +40,7 @@ const PairViewLayout& PairWatch::view() {
   auto& shared = *reinterpret_cast<PairViewMemory*>(memory_.bytes().data());
   view_ = sequence_read(shared.sequence, shared.view).value_or(view_);
   ended_ = ended_ || hung_up(socket_);
-  if (ended_) {
+  if (ended_ || ns_of(SystemClock().now()) - view_.published_at_ns > kPairViewValidNs) {
     view_.agent = {};
     view_.partner.connected = 0;
   }
@@ -54,7 +55,8 @@ std::size_t PairWatch::dispatch(PairWatchHandler& handler) {
   const PairViewLayout now = view();
   const PairViewLayout before = std::exchange(reported_, now);
   std::size_t calls = 0;
-  if (now.partner != before.partner || now.agent.partner_state != before.agent.partner_state) {
+  if (now.partner != before.partner || now.agent.partner_state != before.agent.partner_state ||
+      now.agent.partner_proven_down != before.agent.partner_proven_down) {
     handler.partner_changed(now);
     ++calls;
   }

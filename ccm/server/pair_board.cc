@@ -54,6 +54,7 @@ void PairBoard::take_partner_page(Instant now, std::span<const std::byte> authen
 }
 
 void PairBoard::turn(Instant now, bool connected, ClientBlock* agent, Duration agent_pace) {
+  view_.published_at_ns = ns_of(now);
   view_.partner.connected = connected;
   const std::uint64_t beat = agent == nullptr ? 0 : std::atomic_ref(agent->beat).load(std::memory_order_acquire);
   if (std::exchange(agent_beat_, beat) != beat) agent_beat_at_ = now;
@@ -66,7 +67,8 @@ void PairBoard::turn(Instant now, bool connected, ClientBlock* agent, Duration a
 }
 
 void PairBoard::publish() {
-  const bool changed = view_.partner != published_.partner || view_.agent != published_.agent;
+  const bool changed = view_.partner != published_.partner || view_.agent != published_.agent ||
+                       view_.published_at_ns - published_.published_at_ns > kPairViewValidNs / 2;
   published_ = view_;
   auto& shared = *reinterpret_cast<PairViewMemory*>(memory_.bytes().data());
   sequence_write(shared.sequence, shared.view, view_);

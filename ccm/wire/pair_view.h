@@ -20,7 +20,8 @@ struct PoolPermitLayout {
 
 // All zero unless hapaird runs.
 struct AgentViewLayout {
-  std::array<char, 23> partner_state_name{};
+  std::array<char, 22> partner_state_name{};
+  std::uint8_t partner_proven_down = 0;
   std::uint8_t partner_state = 0;  // HAPAIR_PARTNER_UNKNOWN and so on, in ccm/client/hapair_ports.h
   std::array<PoolPermitLayout, kMaxPools> pools{};
   bool operator==(const AgentViewLayout&) const = default;
@@ -39,9 +40,13 @@ struct PartnerViewLayout {
 struct PairViewLayout {
   std::uint64_t heartbeat = 0;   // the counter of the partner's ccmd
   std::int64_t heard_at_ns = 0;  // CLOCK_BOOTTIME of its last change
+  std::int64_t published_at_ns = 0;
   PartnerViewLayout partner;
   AgentViewLayout agent;
 };
+
+// ccmd publishes at least once a second. An older view is from a ccmd that hangs.
+inline constexpr std::int64_t kPairViewValidNs = 3'000'000'000;
 
 struct PairViewMemory {
   std::uint64_t magic;

@@ -4,6 +4,7 @@ usage: consumers_test.py BUILD_FOLDER [TEST...]"""
 
 import ctypes
 import os
+import resource
 import select
 import signal
 import subprocess
@@ -29,9 +30,9 @@ class Options(ctypes.Structure):
 
 
 class Partner(ctypes.Structure):
-    _fields_ = [("state", c_int), ("connected", c_int), ("phase", c_int), ("boot_id", c_ubyte * 16),
-                ("heartbeat", c_uint64), ("heard_at_ns", c_int64), ("state_name", c_char * 24),
-                ("phase_name", c_char * 24)]
+    _fields_ = [("state", c_int), ("connected", c_int), ("proven_down", c_int), ("phase", c_int),
+                ("boot_id", c_ubyte * 16), ("heartbeat", c_uint64), ("heard_at_ns", c_int64),
+                ("state_name", c_char * 24), ("phase_name", c_char * 24)]
 
 
 PARTNER_CHANGED = ctypes.CFUNCTYPE(None, c_void_p, ctypes.POINTER(Partner))
@@ -180,6 +181,37 @@ class Files(WithPair):
         self.assertIn("is damaged", self.reopen(keeper)[1])
         self.assertEqual((copies(), self.file.read_bytes()[:5]), ([], b"Saved"))
 
+    def on_disk(self):
+        self.file = Path(self.enterContext(tempfile.TemporaryDirectory(dir=BUILD_FOLDER)), "memory")
+
+    def test_a_failed_open_does_not_change_what_the_next_one_reports(self):
+        self.on_disk()
+        options = Options(ctypes.sizeof(Options), 0, (bytes(self.file), b"/nonexistent/memory"))
+        for contents in (NEW, SAVED):
+            keeper = self.consumer("beta")
+            self.assertEqual(keeper.call("ports_open_with", byref(Request(2, MEMORY_BYTES, 0, 1, 1)), byref(options),
+                                         30000, None, c_size_t(0)), REFUSED)
+            self.assertEqual(keeper.open(self.file), contents)
+            self.assertEqual(keeper.call("port_save", 0, None, c_size_t(0)), OK)
+            saved = self.file.read_bytes()
+            keeper.close()
+            self.file.write_bytes(saved)
+
+    def test_an_open_removes_what_an_interrupted_save_has_left(self):
+        self.on_disk()
+        Path(f"{self.file}.backup~").touch()
+        if (crashing := os.fork()) == 0:
+            keeper = Consumer(self.pair, "beta")
+            keeper.open(self.file)
+            signal.signal(signal.SIGXFSZ, signal.SIG_DFL)
+            for limit in (resource.RLIMIT_CORE, resource.RLIMIT_FSIZE):
+                resource.setrlimit(limit, (0, 0))
+            os._exit(keeper.call("port_save", 0, None, c_size_t(0)))
+        os.waitpid(crashing, 0)
+        self.assertEqual(len(os.listdir(self.file.parent)), 3)
+        self.assertEqual(self.consumer("beta").open(self.file), KEPT)
+        self.assertEqual(sorted(os.listdir(self.file.parent)), ["memory", "memory.backup~"])
+
     def test_a_write_does_not_overtake_a_read(self):
         keeper, _ = self.reopen(self.consumer("beta"))
         self.writer.write_to(keeper, b"first")
@@ -285,13 +317,17 @@ class Watch(WithPair):
             self.pair.signal("alpha", program, signal.SIGKILL)
         last(watcher.states, lambda state: state == "unreachable")
         self.assertEqual(watcher.call("pool_permit", b"pool-a", None), ABSENT)
+        self.assertEqual(watcher.partner().proven_down, 0)
         self.pair.wait_until(lambda: self.pair.hapair("beta", "confirm-down", "alpha").returncode == 0, "it is down")
         last(watcher.permits, lambda permit: permit[1] == HELD and permit[2] > 1)
+        self.pair.wait_until(lambda: watcher.partner().proven_down, "the proof is shown")
         self.assertEqual(watcher.call("pool_permit", b"other", None), UNKNOWN)
         self.pair.signal("beta", "hapaird", signal.SIGSTOP)
         last(watcher.permits, lambda permit: permit == (b"pool-a", UNKNOWN, 0))
         self.pair.signal("beta", "hapaird", signal.SIGCONT)
         last(watcher.permits, lambda permit: permit[1] == HELD)
+        self.pair.signal("beta", "ccmd", signal.SIGSTOP)
+        self.pair.wait_until(lambda: watcher.call("pool_permit", b"pool-a", None) == UNKNOWN, "the view has expired")
         self.pair.signal("beta", "ccmd", signal.SIGKILL)
         last(watcher.states, lambda state: state == "unknown")
 
@@ -366,6 +402,20 @@ class WriteLog(WithPair):
         self.start("beta")
         self.check_journal()
         self.assertEqual(self.append("beta"), "ok, on the disk")
+
+    def test_an_owner_without_its_memory_waits_for_a_silent_partner(self):
+        self.start("alpha")
+        self.mirror_some("alpha")
+        self.pair.signal("alpha", "log", signal.SIGKILL)
+        os.unlink(self.pair.path("run-alpha/write-log.memory"))
+        self.pair.signal("beta", "ccmd", signal.SIGSTOP)
+        self.pair.wait_until(lambda: not self.pair.connected("alpha"), "the rail is down")
+        self.serve("alpha")
+        self.pair.wait_until(lambda: "cannot be read" in self.ask("alpha", "start", "pool-a", self.pair.folder),
+                             "the start is refused")
+        self.pair.signal("beta", "ccmd", signal.SIGCONT)
+        self.start("alpha")
+        self.check_journal()
 
 
 def use_build(folder):

@@ -252,13 +252,15 @@ static int replay(const struct record* slots) {
   }
 }
 
-/* After a reboot, only the partner may have the last records. If it is down too, they are lost. */
-static const char* replay_all(void) {
+/* After a reboot, only the partner may have the last records of this node's own session. They are given up only if
+ * the partner is proven down, because a silent one may return with them. */
+static const char* replay_all(int is_own_session) {
   const char* const failed = "the journal has failed";
   struct hapair_partner partner;
   if (!replay(memory->own) || !replay(memory->mirror)) return failed;
   hapair_partner_get(client, &partner);
-  if (has_session(memory->own) || has_session(memory->mirror) || !partner.connected) return NULL;
+  if (has_session(memory->own) || has_session(memory->mirror)) return NULL;
+  if (!partner.connected && (partner.proven_down || !is_own_session)) return NULL;
   struct record* copy = (struct record*)hapair_port_staging(client, 0, NULL);
   transfer_failed = 0;
   if (outstanding > 0 ||
@@ -272,18 +274,24 @@ static const char* replay_all(void) {
 static const char* recover(void) {
   struct record last = {.kind = kStop};
   struct record record;
-  for (next_number = 0; read_record(journal, next_number, &record); ++next_number) last = record;
+  char host[kTextBytes] = "";
+  int is_own_session = 0;
+  gethostname(host, sizeof host - 1);
+  for (next_number = 0; read_record(journal, next_number, &record); ++next_number) {
+    if (record.kind == kStart) is_own_session = strncmp(record.text, host, sizeof host) == 0;
+    last = record;
+  }
   flushed = next_number;
   /* Only the last flush can be torn. */
   if (lseek(journal, 0, SEEK_END) > (off_t)((flushed + kSlots + 1) * sizeof record)) return "the journal is damaged";
   if (ftruncate(journal, (off_t)(flushed * sizeof record)) != 0) return "the journal has failed";
   const uint64_t found = flushed;
   memory->replayed_session = session = last.session;
-  const char* problem = last.kind == kStop ? NULL : replay_all();
+  const char* problem = last.kind == kStop ? NULL : replay_all(is_own_session);
   if (problem != NULL) return problem;
   printf("write_log: replayed %llu records\n", (unsigned long long)(flushed - found));
   if (fdatasync(journal) != 0 || getrandom(&session, sizeof session, 0) < 0) return "the journal has failed";
-  record = next_record(kStart, "");
+  record = next_record(kStart, host);
   return flush(&record) ? NULL : "the journal has failed";
 }
 
