@@ -6,7 +6,7 @@ from stack_lab import LONG_S, wait
 
 STATE = "/var/lib/state"
 CONFLICT, INVALID_COMMAND = 24, 9  # exit statuses of sg3-utils
-REJECTED = 1
+REJECTED, DEGRADED = 1, 190
 
 
 def restart(resources):
@@ -100,7 +100,22 @@ def check_reservations(machine, resources, pool, disk):
     expect_fenced("after a power loss in the middle of a change")
     expect("Key=0x2" in machine.must(f"sg_persist -r {fenced}"), "only that change is undone")
     resources.monitor(0)
-    machine.script(f"{node} -I fenced --logout\necho damaged | tee {STATE}/*/aptpl_grants")
+
+    def list_initiators(*names):
+        target["initiators"] = " ".join(f"iqn.2026-01.lab:{name}" for name in names)
+        resources.reload("target")
+    list_initiators("fenced")
+    list_initiators("fenced", "holder")
+    restart(resources)
+    expect(status(f"sg_write_same --lba=0 --num=1 {fenced}") == 0, "a removed holder's reservation does not return")
+
+    machine.must(f"fallocate -l 20M {STATE}/most; for size in 256K 1K; do n=0; "
+                 f"while fallocate -l $size {STATE}/$size.$((n += 1)); do :; done; done", LONG_S)
+    resources.act("monitor", resources.resources[1:2], DEGRADED)
+    for command in (f"--register -S 4 {fenced}", f"--reserve -K 4 -T 5 {fenced}"):
+        expect(status(f"sg_persist -o {command}") == 0, command)
+    expect(machine.holds(f"grep -q sa_res_key=4 {STATE}/previous/aptpl_grants"), "a full volume still takes changes")
+    machine.script(f"{node} -I fenced --logout\necho damaged >{STATE}/current/aptpl_grants")
     resources.act("stop", resources.resources[:0:-1])
     resources.act("start", resources.resources[1:2], REJECTED)
     resources.stop()

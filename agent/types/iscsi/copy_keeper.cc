@@ -5,6 +5,7 @@
 #include <sys/fanotify.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -23,13 +24,27 @@ namespace hapair::block {
 namespace {
 
 constexpr const char* kKeeperRuns = "the process that copies the clients' reservations does not end";
+constexpr const char* kWriterName = "hapair-writer";
+constexpr const char* kReserveName = "reserve";
+constexpr std::uint64_t kReserveBytes = std::uint64_t{1} << 20U;
 
 std::filesystem::path link_target(const std::string& link) {
   std::error_code ignored;
   return std::filesystem::read_symlink(link, ignored);
 }
 
-bool is_kernel_thread(pid_t pid) { return link_target("/proc/" + std::to_string(pid) + "/exe").empty(); }
+// An event does not show the mode of the open. Only kernel threads, which have no program, and open_in_turn() write.
+bool is_writer(pid_t pid) {
+  const std::string process = "/proc/" + std::to_string(pid);
+  return link_target(process + "/exe").empty() || value_in(process + "/comm") == kWriterName;
+}
+
+void set_space_aside(const std::string& folder) {
+  const std::string reserve = folder + "/" + kReserveName;
+  if (path_exists(reserve) || is_nearly_full(folder)) return;
+  std::ignore =
+      ::fallocate(Fd(::open(reserve.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)).get(), 0, 0, kReserveBytes);
+}
 
 // Opening the file by its name would wait for this process.
 std::string text_in(const Fd& file) {
@@ -51,6 +66,7 @@ class CopyKeeper {
       if (::poll(&ready, 1, is_writing_ ? kLongestWriteMs : -1) == 0) is_writing_ = false;
       if (ready.revents != 0) take_event();
       if (is_writing_ || waiting_.empty()) continue;
+      if (is_nearly_full(previous_)) ::unlink((previous_ / kReserveName).c_str());
       save(waiting_.front());
       allow(waiting_.front());
       waiting_.pop_front();
@@ -65,7 +81,7 @@ class CopyKeeper {
     Fd file(event.fd);
     if ((event.mask & FAN_CLOSE_WRITE) != 0) is_writing_ = false;
     if ((event.mask & FAN_OPEN_PERM) == 0) return;
-    is_kernel_thread(event.pid) ? waiting_.push_back(std::move(file)) : allow(file);
+    is_writer(event.pid) ? waiting_.push_back(std::move(file)) : allow(file);
   }
 
   // An older copy would undo changes, so none is better. LIO would acknowledge the command even if its open failed.
@@ -97,6 +113,7 @@ void leave_agent() {
 }  // namespace
 
 Outcome start_copy_keeper(const std::string& current, const std::string& previous, const std::string& lock_path) {
+  set_space_aside(previous);
   const auto lock = lock_file(lock_path, Duration{}, kKeeperRuns);
   if (!lock) return lock.error() == kKeeperRuns ? Outcome() : std::unexpected(lock.error());
   const Fd events(::fanotify_init(FAN_CLASS_CONTENT | FAN_CLOEXEC | FAN_NONBLOCK, O_RDONLY | O_CLOEXEC));
@@ -133,6 +150,19 @@ Outcome stop_copy_keeper(const std::string& lock_path) {
   }
   ::unlink(lock_path.c_str());
   return {};
+}
+
+Fd open_in_turn(const std::string& file) {
+  const std::string name = value_in("/proc/self/comm");
+  ::prctl(PR_SET_NAME, kWriterName);
+  Fd opened(::open(file.c_str(), O_WRONLY | O_CLOEXEC));
+  ::prctl(PR_SET_NAME, name.c_str());
+  return opened;
+}
+
+bool is_nearly_full(const std::string& folder) {
+  struct statvfs space{};
+  return ::statvfs(folder.c_str(), &space) == 0 && space.f_bavail * space.f_frsize < 2 * kReserveBytes;
 }
 
 }  // namespace hapair::block

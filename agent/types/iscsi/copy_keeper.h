@@ -7,6 +7,7 @@
 
 #include <string>
 #include "agent/types/block/configfs.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::block {
 
@@ -14,5 +15,9 @@ namespace hapair::block {
 // must not have other threads yet.
 Outcome start_copy_keeper(const std::string& current, const std::string& previous, const std::string& lock_path);
 Outcome stop_copy_keeper(const std::string& lock_path);
+// Opens a file in `current` for writing. Until it is closed, the keeper holds LIO's writes. Call it in the main thread.
+Fd open_in_turn(const std::string& file);
+// LIO acknowledges a change that it cannot write, so the keeper frees a reserve when this is true.
+bool is_nearly_full(const std::string& folder);
 
 }  // namespace hapair::block

@@ -112,7 +112,8 @@ std::vector<Disk> LioTarget::remove_old_luns(Configfs& fs) const {
   return missing;
 }
 
-// An initiator that is no longer listed has lost its registrations.
+// An initiator that is no longer listed has lost its registrations. They also leave the file, or they would return with
+// the initiator.
 Registrations LioTarget::saved_registrations(Configfs& fs, const Disk& disk) const {
   if (target_.reservation_folder.empty()) return {};
   auto saved = reservations_.read(disk.identity);
@@ -120,10 +121,10 @@ Registrations LioTarget::saved_registrations(Configfs& fs, const Disk& disk) con
     fs.fail(saved.error());
     return {};
   }
-  std::erase_if(*saved, [this](const Registration& each) {
-    return !target_.open && std::ranges::count(target_.hosts, each.initiator) == 0;
-  });
-  return std::move(*saved);
+  Registrations kept = target_.open ? *saved : only_those_of(target_.hosts, *saved);
+  if (kept == *saved || !fs.ok()) return kept;
+  if (const Outcome written = reservations_.keep_only(target_.hosts, disk.identity); !written) fs.fail(written.error());
+  return kept;
 }
 
 // LIO accepts a saved registration even if it never applies it, and a fenced client could then write.
@@ -206,7 +207,9 @@ void LioTarget::apply_initiators(Configfs& fs, const ChapSecrets& chap, std::set
   names.insert(target_.hosts.begin(), target_.hosts.end());
   for (const std::string& name : folders_in(group_ + "/acls")) {
     if (target_.open && !target_.reservation_folder.empty()) names.insert(name);
-    if (!names.contains(name)) remove_initiator(fs, name);
+    if (names.contains(name)) continue;
+    remove_initiator(fs, name);
+    for (const Disk& disk : target_.disks) saved_registrations(fs, disk);
   }
   for (const std::string& name : names) {
     const std::string folder = group_ + "/acls/" + name;
@@ -272,7 +275,7 @@ void LioTarget::enable(Configfs& fs) const {
 bool LioTarget::is_stuck() const { return logins_are_stuck(target_.portals); }
 
 std::string LioTarget::warning() const {
-  if (!target_.reservation_folder.empty()) return {};
+  if (!target_.reservation_folder.empty()) return reservations_.warning();
   for (const Disk& disk : target_.disks) {
     if (const std::string number = std::to_string(disk.number); is_reserved(store_of(number)))
       return "a client has reserved LUN " + number +

@@ -48,6 +48,11 @@ bool is_complete(std::string_view file) {
          (lines.back() == kNoRegistrations || lines.back().starts_with(kRecordEnd));
 }
 
+bool is_torn(std::string_view file) {
+  const std::string_view start = file.substr(0, std::min(file.find('\0'), kRecordStart.size()));
+  return !is_complete(file) && (kRecordStart.starts_with(start) || kNoRegistrations.starts_with(start));
+}
+
 std::expected<Registrations, std::string> parse_registrations(std::string_view file) {
   if (!is_complete(file)) return std::unexpected("it is incomplete");
   const std::vector<std::string> lines = lines_of(file);
@@ -71,6 +76,33 @@ std::expected<Registrations, std::string> parse_registrations(std::string_view f
   if (std::ranges::count_if(found, [](const Registration& each) { return each.held_type != 0; }) > 1)
     return std::unexpected("it has two holders");
   return found;
+}
+
+std::string file_of(const Registrations& registrations) {
+  std::string file(registrations.empty() ? kNoRegistrations : "");
+  for (std::size_t number = 0; const Registration& each : registrations) {
+    file += fmt::format(
+        "{0} {2}\ninitiator_node={3}\ninitiator_sid={4}\nsa_res_key={5}\nres_holder={6:d}\nres_type={7:02x}\n"
+        "res_all_tg_pt={8:d}\n{1} {2}\n",
+        kRecordStart, kRecordEnd, number++, each.initiator, each.session, each.key, each.held_type != 0, each.held_type,
+        each.all_ports);
+  }
+  return file + '\0';
+}
+
+Registrations only_those_of(const std::vector<std::string>& initiators, const Registrations& registrations) {
+  constexpr unsigned kFirstTypeOfAllRegistrants = 7;
+  Registrations kept;
+  unsigned ended_type = 0;
+  for (const Registration& each : registrations) {
+    if (std::ranges::count(initiators, each.initiator) > 0) {
+      kept.push_back(each);
+    } else {
+      ended_type |= each.held_type;
+    }
+  }
+  if (!kept.empty() && ended_type >= kFirstTypeOfAllRegistrants) kept.front().held_type = ended_type;
+  return kept;
 }
 
 std::string metadata_of(const Registration& registration, const std::string& target, std::uint32_t lun) {

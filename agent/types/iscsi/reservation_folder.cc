@@ -65,7 +65,7 @@ std::expected<Registrations, std::string> ReservationFolder::read(const std::str
   const std::string copy = path_ + "/previous" + file_name(serial);
   const auto is_missing = [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT; };
   auto text = is_missing(file) ? std::string() : read_file(file, kLargestFileBytes);
-  if (text && !is_complete(*text)) {
+  if (text && is_torn(*text)) {
     // The very first registration was not acknowledged.
     if (is_missing(copy) && text->find_first_not_of('\0') == std::string::npos) return {};
     if (!is_missing(copy)) text = read_file(file = copy, kLargestFileBytes);
@@ -75,6 +75,25 @@ std::expected<Registrations, std::string> ReservationFolder::read(const std::str
   return std::unexpected(fmt::format(
       "the clients' reservations in {} cannot be used: {}. To drop them, stop all fenced clients, and remove {}/*{}",
       file, found.error(), path_, file_name(serial)));
+}
+
+Outcome ReservationFolder::keep_only(const std::vector<std::string>& initiators, const std::string& serial) const {
+  const std::string path = path_ + "/current" + file_name(serial);
+  ::mknod(path.c_str(), S_IFREG | 0600, 0);  // only its copy may be left
+  const Fd file = open_in_turn(path);
+  if (!file.valid()) return std::unexpected(errno_text("cannot write " + path));
+  const auto saved = read(serial);
+  if (!saved) return std::unexpected(saved.error());
+  const std::string text = file_of(only_those_of(initiators, *saved));
+  errno = ENOSPC;  // a short write does not set errno
+  if (::ftruncate(file.get(), 0) == 0 && ::write(file.get(), text.data(), text.size()) == std::ssize(text)) return {};
+  return std::unexpected(errno_text("cannot write " + path));
+}
+
+std::string ReservationFolder::warning() const {
+  return is_nearly_full(path_)
+             ? path_ + " is nearly full, so a move could undo a client's reservation; free 4 MiB there"
+             : "";
 }
 
 // If LIO created the file, two first registrations could be written in the wrong order.

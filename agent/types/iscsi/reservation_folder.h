@@ -8,6 +8,7 @@
 #include <expected>
 #include <string>
 #include <utility>
+#include <vector>
 #include "agent/types/block/configfs.h"
 #include "agent/types/iscsi/registrations.h"
 
@@ -23,6 +24,10 @@ class ReservationFolder {
   [[nodiscard]] Outcome open() const;
   [[nodiscard]] Outcome close() const;
   [[nodiscard]] std::expected<Registrations, std::string> read(const std::string& serial) const;
+  // Removes the other initiators' registrations from the file. LIO does not write it when an initiator is removed.
+  [[nodiscard]] Outcome keep_only(const std::vector<std::string>& initiators, const std::string& serial) const;
+  // Empty unless the folder is nearly full.
+  [[nodiscard]] std::string warning() const;
   // Makes LIO write this LUN's file here.
   void link(Configfs& fs, const std::string& serial) const;
 

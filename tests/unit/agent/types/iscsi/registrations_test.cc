@@ -41,6 +41,24 @@ TEST(Registrations, NoPartOfAFileIsComplete) {
   EXPECT_FALSE(is_complete(std::string(text.size(), '\0')));
 }
 
+TEST(Registrations, OnlyABeginningOfAFileIsTorn) {
+  const std::string text = saved_text();
+  for (std::size_t size = 0; size < text.size(); ++size) EXPECT_TRUE(is_torn(text.substr(0, size))) << size;
+  EXPECT_FALSE(is_torn(text));
+  EXPECT_FALSE(is_torn("damaged\n"));
+}
+
+TEST(Registrations, ARewrittenFileReadsTheSame) {
+  const Registrations found = parse_registrations(saved_text()).value();
+  EXPECT_EQ(parse_registrations(file_of(found)), found);
+  EXPECT_EQ(parse_registrations(file_of({})), Registrations());
+}
+
+TEST(Registrations, OnlyAReservationOfAllRegistrantsOutlastsItsHolder) {
+  for (const auto& [type, left] : {std::pair(1U, 0U), {6U, 0U}, {7U, 7U}, {8U, 8U}})
+    EXPECT_EQ(only_those_of({"two"}, {{"one", "", 1, type}, {"two", "", 2}}), (Registrations{{"two", "", 2, left}}));
+}
+
 TEST(Registrations, DamageIsRefused) {
   for (const auto& [right, wrong] : {std::pair<std::string, std::string>{"sa_res_key=2", "sa_res_key=x"},
                                      {"res_holder=0", "res_holder=1\nres_type=05"},
