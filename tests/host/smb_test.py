@@ -283,6 +283,20 @@ class Settings(WithPair):
         pair.set_parameters("office", durable=False).check_returncode()
         self.assertEqual(self.effective("oplocks", "office", "own"), ["Yes"] * 2)
 
+    def test_an_include_keeps_its_module_options_and_can_extend_a_share(self):
+        pair = self.pair
+        for node in ("alpha", "beta"):
+            pair.shell(node, "printf '%s\\n' 'vfs objects = recycle' '[Office]' 'recycle:repository = BIN' '[own]' "
+                       "'path = /var/lib/office' 'recycle:repository = OWN' 'fake oplocks = yes' >/etc/more.conf")
+        self.set_up(pair.pool("office", "alpha", 10))
+        pair.set_password("alpha", "office")
+        pair.set_parameters("office", include="/etc/more.conf").check_returncode()
+        pair.move("office", "beta")
+        self.assertIn("root:", pair.smbclient(f"{OFFICE}/office", "put /etc/passwd file; del file; get BIN/file -"))
+        effective = pair.shell("beta", "hapair pool exec office -- testparm -s --section-name own")
+        self.assertIn("recycle:repository = OWN", effective)
+        self.assertNotIn("fake oplocks", effective)
+
     def test_a_named_stream_of_a_mac_survives_a_power_loss(self):
         pair = self.pair
         self.set_up(pair.pool("office", "alpha", 10, "macs=true"))

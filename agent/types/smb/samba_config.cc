@@ -124,7 +124,8 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
   text += hosts_setting(server, remarks);
   std::error_code ignored;
-  if (!server.include.empty()) text += "include = " + server.include + "\n" + settings_after_include(server, included);
+  const IncludeOverrides overrides = overrides_of_include(server, included);
+  if (!server.include.empty()) text += "include = " + server.include + "\n" + overrides.global;
   if (!server.include.empty() && !std::filesystem::is_regular_file(server.include, ignored))
     return std::unexpected("include: " + shown(server.include) + " does not exist on this node; copy it here");
   const std::string given = settings("directory");
@@ -138,7 +139,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
     }
   }
   ::umask(mask);
-  return remarks + text;
+  return remarks + text + overrides.shares;
 }
 
 std::string refused_addresses(const Settings& settings, const std::vector<std::string>& addresses) {

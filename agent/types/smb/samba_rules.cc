@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <vector>
+#include "agent/base/os/text.h"
 #include "ccm/base/join.h"
 
 namespace hapair::files {
@@ -36,6 +37,29 @@ std::string module_setting(const SmbServer& server, const std::string& given) {
   return "vfs objects = " + joined(modules, " ") + "\n";
 }
 
+struct IncludedSection {
+  std::string title;
+  std::string modules{};
+  std::string module_options{};  // whole lines
+  bool has_path = false;
+};
+
+// testparm prints [global] first, and leaves out what a share inherits from it.
+std::vector<IncludedSection> sections_in(const std::string& included) {
+  constexpr std::string_view kModules = "vfs objects =";
+  std::vector<IncludedSection> sections{{"[global]"}};
+  for (const std::string& line : split_trimmed(included, "\n")) {
+    if (line.starts_with('[') && line.ends_with(']')) {
+      if (line != "[global]") sections.push_back({line, sections.front().modules});
+      continue;
+    }
+    if (line.starts_with(kModules)) sections.back().modules = line.substr(kModules.size());
+    if (line.contains(" =") && line.find(':') < line.find('=')) sections.back().module_options += line + "\n";
+    sections.back().has_path |= line.starts_with("path =");
+  }
+  return sections;
+}
+
 }  // namespace
 
 std::string required_settings(const SmbServer& server) {
@@ -44,25 +68,24 @@ std::string required_settings(const SmbServer& server) {
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
 }
 
-// testparm prints [global] first, and leaves out what a share inherits from it.
-std::string settings_after_include(const SmbServer& server, const std::string& included) {
-  constexpr std::string_view kModules = "vfs objects =";
-  struct Section {
-    std::string title;
-    std::string modules;
-  };
-  std::vector<Section> sections{{"[global]", ""}};
-  for (const std::string& line : split_trimmed(included, "\n")) {
-    if (line.starts_with('[') && line.ends_with(']') && line != "[global]")
-      sections.push_back({line, sections.front().modules});
-    if (line.starts_with(kModules)) sections.back().modules = line.substr(kModules.size());
+// Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated. It also
+// disables a share whose first section has no path.
+IncludeOverrides overrides_of_include(const SmbServer& server, const std::string& included) {
+  IncludeOverrides overrides;
+  for (const IncludedSection& section : sections_in(included)) {
+    const std::string required = module_setting(server, section.modules) +
+                                 (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
+    const bool extends_own = !section.has_path && std::ranges::any_of(server.shares, [&](const SmbShare& share) {
+      return in_lower_case("[" + share.name + "]") == in_lower_case(section.title);
+    });
+    if (overrides.global.empty()) {
+      overrides.global = section.title + "\n" + required;
+    } else {
+      overrides.shares +=
+          section.title + "\n" + section.module_options + required + (extends_own ? "available = yes\n" : "");
+    }
   }
-  std::ranges::rotate(sections, sections.begin() + 1);
-  std::string text;
-  for (const Section& section : sections)
-    text += section.title + "\n" + module_setting(server, section.modules) +
-            (server.durable ? durability_settings(true) : "");
-  return text;
+  return overrides;
 }
 
 }  // namespace hapair::files

@@ -8,7 +8,12 @@ namespace hapair::files {
 
 // For the section [global], before any included file.
 std::string required_settings(const SmbServer& server);
-// Follows the included file, and ends in [global]. `included` is what testparm prints for that file.
-std::string settings_after_include(const SmbServer& server, const std::string& included);
+
+struct IncludeOverrides {
+  std::string global;  // follows the included file
+  std::string shares;  // follows hapair's own shares, which that file may extend
+};
+// `included` is what testparm prints for the included file.
+IncludeOverrides overrides_of_include(const SmbServer& server, const std::string& included);
 
 }  // namespace hapair::files
