@@ -6,6 +6,7 @@
 
 #include "ccm/base/check.h"
 #include "ccm/base/crc32c.h"
+#include "ccm/base/uncached_copy.h"
 #include "ccm/fabric/iwarp/big_endian.h"
 #include "ccm/fabric/iwarp/mpa.h"
 
@@ -15,8 +16,9 @@ namespace {
 // STags for the answers to our reads. They are used for nothing else.
 constexpr std::uint32_t kSinkStags = 0x5200'0000;
 
-constexpr std::size_t kOutputFrames = 4;           // the output buffer holds this many of the largest frames
-constexpr std::size_t kLeastBorrowedBytes = 8192;  // a copy of less is cheaper than another piece
+constexpr std::size_t kOutputFrames = 4;            // the output buffer holds this many of the largest frames
+constexpr std::size_t kLeastBorrowedBytes = 8192;   // a copy of less is cheaper than another piece
+constexpr std::size_t kLeastUncachedBytes = 16384;  // of a write that is placed without the cache
 
 std::size_t output_capacity(std::size_t max_payload) {
   return kOutputFrames * fpdu_shape(kUntaggedHeaderBytes + max_payload).bytes;
@@ -360,9 +362,11 @@ bool Stream::take_write(const Segment& segment) {
       region->memory.size() - (segment.offset - region->base) < segment.payload.size()) {
     return refuse(terminate::kTaggedBounds);
   }
-  if (!segment.payload.empty()) {
-    std::memcpy(region->memory.data() + (segment.offset - region->base), segment.payload.data(),
-                segment.payload.size());
+  std::byte* const place = region->memory.data() + (segment.offset - region->base);
+  if (segment.payload.size() >= kLeastUncachedBytes) {
+    uncached_copy(segment.payload, place);
+  } else if (!segment.payload.empty()) {
+    std::memcpy(place, segment.payload.data(), segment.payload.size());
   }
   ++counters_.writes_placed;
   return true;

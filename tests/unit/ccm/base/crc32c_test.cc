@@ -48,7 +48,7 @@ TEST(Crc32c, HasTheValuesOfTheStandard) {
 
 TEST(Crc32c, OfEveryLengthAndAlignmentIsThatOfTheDefinition) {
   const Bytes bytes = noise(10'000);
-  for (std::size_t length : {1U, 7U, 8U, 1023U, 3071U, 3072U, 3073U, 4080U, 6143U, 6144U, 6151U, 9216U, 9984U}) {
+  for (std::size_t length : {1U, 7U, 8U, 1023U, 3983U, 3984U, 3985U, 4080U, 7967U, 7968U, 7975U, 9216U, 9984U}) {
     for (std::size_t from = 0; from < 9; ++from) {
       const auto part = std::span(bytes).subspan(from, length);
       ASSERT_EQ(crc32c(part), by_definition(part)) << length << " bytes from " << from;
