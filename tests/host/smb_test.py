@@ -3,6 +3,7 @@
 usage: smb_test.py BUILD_FOLDER [TEST...]"""
 
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -296,6 +297,31 @@ class Settings(WithPair):
         effective = pair.shell("beta", "hapair pool exec office -- testparm -s --section-name own")
         self.assertIn("recycle:repository = OWN", effective)
         self.assertNotIn("fake oplocks", effective)
+
+    def test_an_edited_include_applies_only_after_its_check(self):
+        def write(*lines):
+            for node in ("alpha", "beta"):
+                pair.shell(node, f"printf '%s\\n' {shlex.join(lines)} >/etc/nested.conf")
+
+        def wait_health(text):
+            wait_until(lambda: text in " ".join(pair.health("alpha").split()), text, lambda: pair.health("alpha"))
+        pair, own = self.pair, ("[own]", "path = /var/lib/office", "oplocks = yes")
+        write("[B\u00dcRO]", "veto files = /x/")
+        for node in ("alpha", "beta"):
+            pair.shell(node, "echo include = /etc/nested.conf >/etc/more.conf")
+        self.set_up(pair.pool("office", "alpha", 10, "share=office,share=B\u00fcro:other"))
+        pair.set_password("alpha", "office")
+        pair.set_parameters("office", include="/etc/more.conf").check_returncode()
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/B\u00fcro", "ls"))
+
+        write(*own, "read only = maybe")
+        wait_health("Samba cannot read /etc/more.conf")
+        self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", "ls"))
+        write(*own, "[office]", "Read Only = yes")
+        wait_health('"Read Only = yes" has no effect on the share office')
+        self.assertEqual(self.effective("oplocks", "own"), ["No"])
+        write("include = /etc/more.%U")
+        wait_health('cannot check "/etc/more.%U"')
 
     def test_a_named_stream_of_a_mac_survives_a_power_loss(self):
         pair = self.pair

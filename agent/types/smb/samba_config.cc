@@ -110,7 +110,7 @@ std::string share_section(const SmbShare& share, const std::string& directory) {
 
 }  // namespace
 
-std::expected<std::string, std::string> samba_config(const Settings& settings, const std::string& included) {
+std::expected<std::string, std::string> samba_config(const Settings& settings, const SmbInclude& include) {
   const SmbServer server = parse_smb_server(settings);
   std::string remarks;
   for (const SettingProblem& problem : server.problems) {
@@ -123,11 +123,9 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
               ? "security = user\n"
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
   text += hosts_setting(server, remarks);
-  std::error_code ignored;
-  const IncludeOverrides overrides = overrides_of_include(server, included);
-  if (!server.include.empty()) text += "include = " + server.include + "\n" + overrides.global;
-  if (!server.include.empty() && !std::filesystem::is_regular_file(server.include, ignored))
-    return std::unexpected("include: " + shown(server.include) + " does not exist on this node; copy it here");
+  const IncludeOverrides overrides = overrides_of_include(server, include);
+  if (!server.include.empty()) text += include.text + overrides.global;
+  if (!overrides.warning.empty()) remarks += "# unresolved: " + overrides.warning + "\n";
   const std::string given = settings("directory");
   const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
   const mode_t mask = ::umask(0);
@@ -135,7 +133,8 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
     if (const std::string problem = make_share_folder(directory, share.folder); !problem.empty()) {
       remarks += "# refused: " + problem + "\n";
     } else {
-      text += share_section(share, directory);
+      // Samba disables a share that the included file has extended, because that section has no path.
+      text += share_section(share, directory) + (server.include.empty() ? "" : "available = yes\n");
     }
   }
   ::umask(mask);

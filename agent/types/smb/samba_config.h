@@ -5,12 +5,13 @@
 #include <string>
 #include <vector>
 #include "agent/types/files/settings.h"
+#include "agent/types/smb/samba_rules.h"
 
 namespace hapair::files {
 
 // Looks up the clients' names, and creates missing share folders. What had to be left out comes first, as the
-// comments "# refused: TEXT" and "# unresolved: TEXT". `included` is what testparm prints for the parameter `include`.
-std::expected<std::string, std::string> samba_config(const Settings& settings, const std::string& included = {});
+// comments "# refused: TEXT" and "# unresolved: TEXT".
+std::expected<std::string, std::string> samba_config(const Settings& settings, const SmbInclude& include = {});
 // Those of the addresses that the parameter `clients` does not admit, a line for each.
 std::string refused_addresses(const Settings& settings, const std::vector<std::string>& addresses);
 

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include <array>
 #include <vector>
 #include "agent/base/os/text.h"
 #include "ccm/base/join.h"
@@ -41,7 +42,6 @@ struct IncludedSection {
   std::string title;
   std::string modules{};
   std::string module_options{};  // whole lines
-  bool has_path = false;
 };
 
 // testparm prints [global] first, and leaves out what a share inherits from it.
@@ -55,12 +55,38 @@ std::vector<IncludedSection> sections_in(const std::string& included) {
     }
     if (line.starts_with(kModules)) sections.back().modules = line.substr(kModules.size());
     if (line.contains(" =") && line.find(':') < line.find('=')) sections.back().module_options += line + "\n";
-    sections.back().has_path |= line.starts_with("path =");
   }
   return sections;
 }
 
+std::string include_warning(const SmbServer& server, const std::string& text) {
+  constexpr std::array<std::string_view, 9> kOwnSettings{"path",      "readonly",   "writeable", "writable", "writeok",
+                                                         "writelist", "browseable", "browsable", "available"};
+  std::string own_share;
+  for (const std::string& line : split_trimmed(text, "\n")) {
+    if (line.starts_with('[')) {
+      const auto share = std::ranges::find(server.shares, in_lower_case(line),
+                                           [](const SmbShare& each) { return in_lower_case("[" + each.name + "]"); });
+      own_share = share == server.shares.end() ? "" : share->name;
+    }
+    const auto [name, value] = setting_in(line);
+    if (!own_share.empty() && std::ranges::count(kOwnSettings, name) > 0)
+      return fmt::format("include: {} has no effect on the share {}; change it with hapair share", shown(line),
+                         own_share);
+    if (server.durable && name == "include" && value.contains('%'))
+      return fmt::format("include: hapair cannot check {}, whose shares may lose writes; name each file", shown(value));
+  }
+  return {};
+}
+
 }  // namespace
+
+std::pair<std::string, std::string> setting_in(const std::string& line) {
+  const std::size_t equals = line.find('=');
+  if (equals == std::string::npos) return {};
+  return {in_lower_case(joined(split_trimmed(line.substr(0, equals), " \t"), "")),
+          std::string(trimmed(std::string_view(line).substr(equals + 1)))};
+}
 
 std::string required_settings(const SmbServer& server) {
   return durability_settings(server.durable) + module_setting(server, "") +
@@ -68,21 +94,17 @@ std::string required_settings(const SmbServer& server) {
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
 }
 
-// Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated. It also
-// disables a share whose first section has no path.
-IncludeOverrides overrides_of_include(const SmbServer& server, const std::string& included) {
+// Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated.
+IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include) {
   IncludeOverrides overrides;
-  for (const IncludedSection& section : sections_in(included)) {
+  overrides.warning = include_warning(server, include.text);
+  for (const IncludedSection& section : sections_in(include.parsed)) {
     const std::string required = module_setting(server, section.modules) +
                                  (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
-    const bool extends_own = !section.has_path && std::ranges::any_of(server.shares, [&](const SmbShare& share) {
-      return in_lower_case("[" + share.name + "]") == in_lower_case(section.title);
-    });
     if (overrides.global.empty()) {
       overrides.global = section.title + "\n" + required;
     } else {
-      overrides.shares +=
-          section.title + "\n" + section.module_options + required + (extends_own ? "available = yes\n" : "");
+      overrides.shares += section.title + "\n" + section.module_options + required;
     }
   }
   return overrides;

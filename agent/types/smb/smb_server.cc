@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
-#include <tuple>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/local_request.h"
@@ -15,6 +14,7 @@
 #include "agent/types/files/state_folder.h"
 #include "agent/types/smb/live_shares.h"
 #include "agent/types/smb/samba_config.h"
+#include "agent/types/smb/smb_include.h"
 #include "agent/types/smb/smb_users.h"
 #include "ccm/base/replace_file.h"
 
@@ -64,12 +64,6 @@ std::string smbd_problem() {
   return {};
 }
 
-std::string parsed_by_samba(const std::string& file) {
-  Child parser({"testparm", "--suppress-prompt", "--skip-logic-checks", file});
-  std::ignore = parser.wait();
-  return parser.output();
-}
-
 // Without /etc/mtab, Samba silently uses device numbers.
 std::string persistent_handles_problem() {
   if (!Child({"testparm", "--suppress-prompt", "--parameter-name=persistent handles", "/dev/null"}).wait())
@@ -108,10 +102,8 @@ class SambaServer final : public PoolServer {
     if (std::string problem = smbd_problem(); !problem.empty()) return problem;
     if (std::string problem = has_persistent_handles() ? persistent_handles_problem() : ""; !problem.empty())
       return problem;
-    const std::string include = context_.settings("include");
-    if (include.empty()) return {};
-    const bool refused = parsed_by_samba(include).contains("Error loading services");
-    return refused ? "Samba cannot read " + include + "; correct what testparm reports about it" : "";
+    const auto include = included();
+    return include ? "" : include.error();
   }
 
   void after_monitor() const override {
@@ -202,11 +194,17 @@ class SambaServer final : public PoolServer {
     serve_pool_accounts(node_files_, changes);
   }
 
+  [[nodiscard]] std::expected<SmbInclude, std::string> included() const {
+    const std::string path = context_.settings("include");
+    return path.starts_with('/') ? read_include(path) : SmbInclude();
+  }
+
   [[nodiscard]] std::expected<std::string, std::string> wanted_config() const {
-    const std::string include = context_.settings("include");
+    const auto include = included();
+    if (!include) return std::unexpected(include.error());
     return samba_config(
         [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); },
-        include.starts_with('/') ? parsed_by_samba(include) : "");
+        *include);
   }
 
   void apply(const std::string& wanted, Changes& changes) const {

@@ -1,0 +1,55 @@
+#include "agent/types/smb/smb_include.h"
+
+#include <fmt/core.h>
+#include <sys/mman.h>
+#include <unistd.h>
+#include <filesystem>
+#include <tuple>
+#include "agent/types/files/changes.h"
+#include "ccm/base/fd.h"
+
+namespace hapair::files {
+namespace {
+
+// Without comments, and with the files that it includes in their places. Like Samba, it skips a missing one.
+std::expected<std::string, std::string> expanded(const std::string& path, int depth) {
+  constexpr int kDeepest = 10;
+  if (depth > kDeepest) return std::unexpected("include: " + shown(path) + " includes itself; remove that line");
+  std::string text;
+  bool is_continued = false;
+  for (const std::string& line : split_trimmed(content_of(path), "\n")) {
+    if (!is_continued && (line.starts_with('#') || line.starts_with(';'))) continue;
+    const auto [name, value] = setting_in(line);
+    if (is_continued || name != "include" || !value.starts_with('/') || value.contains('%')) {
+      text += line + "\n";
+    } else if (const auto nested = expanded(value, depth + 1)) {
+      text += *nested;
+    } else {
+      return nested;
+    }
+    is_continued = line.ends_with('\\');
+  }
+  return is_continued ? text + "\n" : text;
+}
+
+}  // namespace
+
+std::expected<SmbInclude, std::string> read_include(const std::string& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(path, ignored))
+    return std::unexpected("include: " + shown(path) + " does not exist on this node; copy it here");
+  const auto text = expanded(path, 0);
+  if (!text) return std::unexpected(text.error());
+  const Fd copy(::memfd_create("include", MFD_CLOEXEC));
+  if (!copy.valid() || ::write(copy.get(), text->data(), text->size()) != std::ssize(*text))
+    return std::unexpected(errno_text("cannot copy " + path));
+  Child parser(
+      {"testparm", "--suppress-prompt", "--skip-logic-checks", fmt::format("/proc/{}/fd/{}", ::getpid(), copy.get())});
+  std::ignore = parser.wait();
+  SmbInclude include{*text, parser.output()};
+  if (!include.parsed.contains("\n[global]\n"))
+    return std::unexpected("Samba cannot read " + path + "; correct what testparm reports about it");
+  return include;
+}
+
+}  // namespace hapair::files
