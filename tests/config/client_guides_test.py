@@ -56,6 +56,26 @@ class ClientGuides(recipes_test.WithAgents):
             self.init(f"{POOLS[3]},chap_file={secret}")
             self.assertEqual("12 to 16 characters; change" in self.guide(0, "windows"), warns, length)
 
+    def test_mutual_chap_is_in_each_client_s_steps(self):
+        secret = Path(self.files.folder, "chap")
+        for lines in (1, 2):
+            secret.write_text("".join(f"user{number} {number}-secret-of-15\n" for number in range(lines)))
+            secret.chmod(0o600)
+            self.init(f"{POOLS[3]},chap_file={secret}")
+            for client, words in zip(CLIENTS, ("username_in", "username_in", "--direction mutual", "MUTUALCHAP")):
+                self.assertEqual(words in self.guide(0, client), lines == 2, client)
+
+    def test_a_writable_share_is_chosen(self):
+        pool = POOLS[2].replace("Bob's files", "forms(ro)")
+        self.init(f"{pool},share=backup")
+        self.assertIn("--share backup", self.guide(0, "proxmox"))
+        self.init(pool)
+        self.assertIn("the share forms is read-only", self.guide(0, "proxmox"))
+
+    def test_windows_gets_an_ipv6_address_as_a_name(self):
+        self.init(POOLS[0].replace("192.0.2.10/24", "2001:db8::10/64"))
+        self.assertIn(r"\\2001-db8--10.ipv6-literal.net\srv\a", self.guide(0, "windows"))
+
 
 class NewDefaults(recipes_test.WithAgents):
     def test_a_state_volume_is_mounted_before_the_target_and_keeps_the_identity(self):
@@ -65,6 +85,18 @@ class NewDefaults(recipes_test.WithAgents):
         self.assertEqual(first["target"]["reservations"], first["state"]["directory"])
         self.init(POOLS[4].replace(",block_size=512", ""))
         self.assertEqual(self.resources(), first)
+
+    def test_a_new_lun_gets_the_block_size_of_the_others(self):
+        self.init(POOLS[3])
+        self.init(POOLS[3].replace("block_size=4096", "lun=/dev/vg3/more"))
+        self.assertEqual([lun.split()[-1] for lun in self.resources()["target"]["luns"]], ["block_size=4096"] * 2)
+
+    def test_a_state_volume_that_is_also_a_lun_is_refused(self):
+        self.init(POOLS[4])
+        self.file.write_text(self.file.read_text().replace("/dev/vg4/state", "/dev/vg4/data"))
+        done = self.files.run("check", self.file)
+        self.assertEqual(done.returncode, recipes_test.EX_CONFIG)
+        self.assertIn("/dev/vg4/data is also mounted", done.stderr)
 
     def test_a_folder_that_the_pool_does_not_mount_is_refused(self):
         self.init(POOLS[3])

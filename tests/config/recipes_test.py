@@ -82,7 +82,7 @@ class Init(WithAgents):
         self.assertEqual(list(office), ["zfs", "ip", "smb"])
         self.assertEqual(office["smb"]["shares"], ["Team Files(ro,user=a)", "b"])
         self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.10:/tank/a /mnt/Pool_0",
-                                           "mount -t cifs '//192.0.2.11/Team Files' /mnt/Pool_1 -o username=USER,hard"])
+                                           "mount -t cifs //192.0.2.11/b /mnt/Pool_1 -o username=USER,hard"])
 
     def test_check_refuses_a_second_server_and_a_line_break_in_a_list(self):
         self.init("zfs=tank,ip=192.0.2.10/24,service=nfs")

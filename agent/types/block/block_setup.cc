@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <ranges>
+#include "agent/storage/resolver.h"
 
 namespace hapair::cli {
 
@@ -33,7 +34,7 @@ std::string BlockSetup::disk_list(const PlannedPool& pool, std::size_t number, c
     const auto kept = pool.kept_identities.find(device);
     lines.push_back(kept != pool.kept_identities.end()
                         ? kept->second
-                        : fmt::format("{} {}{}", ++number, device, size_word(pool.option("block_size"))));
+                        : fmt::format("{} {}{}", ++number, device, size_word(pool.option_or("block_size", ""))));
   }
   return list_text(lines);
 }
@@ -101,6 +102,25 @@ void BlockSetup::review_access(const ResourceConfig& resource, const std::string
     review.warn("", fmt::format("every host that reaches {} can read and write its disks; list the clients in {}{}",
                                 review.pool->name.view(), parameter,
                                 resource.provider == "hapair" ? R"(, or write "*" there)" : ""));
+}
+
+// Only the names are compared, because two volumes may well lie on one disk.
+void BlockSetup::refuse_mounted_disks(const char* parameter, const block::Target& target, Review& review) {
+  agent::Resolver resolver;
+  const auto names_of = [&resolver](const std::string& device) {
+    agent::Locations names = resolver.locations_of(agent::Usage{agent::Usage::Kind::device, device});
+    std::erase_if(names, [](const std::string& name) { return !name.starts_with("path/"); });
+    return names;
+  };
+  for (const ResourceConfig& mount : review.pool->resources) {
+    if (mount.parameter("directory").empty() || !mount.parameter("device").starts_with('/')) continue;
+    const agent::Locations mounted = names_of(mount.parameter("device"));
+    for (const block::Disk& disk : target.disks) {
+      if (agent::overlap(mounted, names_of(disk.device)))
+        review.problem(parameter, fmt::format("the clients' disk {} is also mounted on {}; give each its own",
+                                              disk.device, mount.parameter("directory")));
+    }
+  }
 }
 
 void BlockSetup::require_address_of_pool(const char* parameter, const std::string& address, Review& review) {

@@ -25,6 +25,7 @@ class BlockSetup : public TypeSetup {
   // Says who has access. `parameter` has the list of hosts.
   static void review_access(const ResourceConfig& resource, const std::string& parameter, bool has_chap,
                             Review& review);
+  static void refuse_mounted_disks(const char* parameter, const block::Target& target, Review& review);
   // Otherwise a client could reach the old target after the pool has moved, or none at all.
   static void require_address_of_pool(const char* parameter, const std::string& address, Review& review);
 };

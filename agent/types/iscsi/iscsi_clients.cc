@@ -17,7 +17,8 @@ class IscsiGuide {
       : request_(request),
         target_(block::parse_iscsi_target(resource.settings())),
         portals_(portals_of(resource, request.addresses)),
-        has_chap_(!target_.chap_file.empty() || !resource.parameter("incoming_username").empty()) {}
+        has_chap_(!target_.chap_file.empty() || !resource.parameter("incoming_username").empty()),
+        is_mutual_(has_mutual_chap(resource)) {}
 
   ClientGuide make() {
     if (!target_.open) add("# The target admits only its listed initiators. Add each host with hapair share add.");
@@ -53,6 +54,7 @@ class IscsiGuide {
     add("# First, set these in /etc/iscsi/iscsid.conf on each host:");
     add("#   node.session.iscsi.DefaultTime2Wait = 0");
     if (has_chap_) add("#   node.session.auth.authmethod = CHAP, and node.session.auth.username and .password");
+    if (is_mutual_) add("#   node.session.auth.username_in and .password_in, to authenticate the target");
     if (portals_.size() > 1) {
       for (std::string& line : files::split_trimmed(kMultipathAdvice, "\n")) add(std::move(line));
       return;
@@ -84,6 +86,9 @@ class IscsiGuide {
     if (has_chap_)
       add("esxcli iscsi adapter auth chap set --adapter ADAPTER --direction uni --level required --authname USER "
           "--secret SECRET");
+    if (is_mutual_)
+      add("esxcli iscsi adapter auth chap set --adapter ADAPTER --direction mutual --level required "
+          "--authname TARGET_USER --secret TARGET_SECRET");
     for (const std::string& portal : portals_)
       add(fmt::format("esxcli iscsi adapter discovery statictarget add --adapter ADAPTER --address {} --name {}",
                       shell_quoted(portal), shell_quoted(target_.name)));
@@ -115,13 +120,15 @@ class IscsiGuide {
     add(fmt::format(R"(Set-ItemProperty HKLM:\SYSTEM\CurrentControlSet\Services\Disk -Name TimeOutValue -Value {})",
                     request_.timeout_s));
     add("# Restart Windows, so that these apply. Then:");
+    if (is_mutual_) add("Set-IscsiChapSecret -ChapSecret TARGET_SECRET");
+    const std::string chap = fmt::format(" -AuthenticationType {} -ChapUsername USER -ChapSecret SECRET",
+                                         is_mutual_ ? "MUTUALCHAP" : "ONEWAYCHAP");
     for (const std::string& portal : portals_) {
       const std::string place = fmt::format("-TargetPortalAddress {} -TargetPortalPortNumber {}",
                                             powershell_quoted(host_of(portal)), port_of(portal));
       add("New-IscsiTargetPortal " + place);
       add(fmt::format("Connect-IscsiTarget -NodeAddress {} {} -IsPersistent $true{}{}", powershell_quoted(target_.name),
-                      place, multipath ? " -IsMultipathEnabled $true" : "",
-                      has_chap_ ? " -AuthenticationType ONEWAYCHAP -ChapUsername USER -ChapSecret SECRET" : ""));
+                      place, multipath ? " -IsMultipathEnabled $true" : "", has_chap_ ? chap : ""));
     }
     check_windows_secrets();
     if (target_.reservation_folder.empty())
@@ -146,10 +153,16 @@ class IscsiGuide {
   block::Target target_;
   std::vector<std::string> portals_;
   bool has_chap_;
+  bool is_mutual_;
   ClientGuide guide_;
 };
 
 }  // namespace
+
+bool has_mutual_chap(const agent::ResourceConfig& target) {
+  const auto chap = block::read_chap_file(target.parameter("chap_file"));
+  return chap && !chap->target_user.empty();
+}
 
 std::vector<std::string> portals_of(const agent::ResourceConfig& target, const std::vector<std::string>& addresses) {
   std::vector<std::string> portals;

@@ -26,6 +26,8 @@ inline constexpr const char* kMultipathAdvice = R"(
 
 // Each is "ADDRESS:PORT". Debian's agent listens on all `addresses`.
 std::vector<std::string> portals_of(const agent::ResourceConfig& target, const std::vector<std::string>& addresses);
+// False if the secrets cannot be read.
+bool has_mutual_chap(const agent::ResourceConfig& target);
 ClientGuide iscsi_guide(const agent::ResourceConfig& target, const ClientRequest& request);
 
 }  // namespace hapair::cli

@@ -85,6 +85,7 @@ class IscsiSetup final : public BlockSetup {
       std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
       require_address_of_pool("portals", address, review);
     }
+    refuse_mounted_disks("luns", target, review);
     check_reservation_folder(target.reservation_folder, resource, review);
     const auto chap = block::read_chap_file(target.chap_file);
     if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
@@ -164,6 +165,10 @@ class IscsiSetup final : public BlockSetup {
       update("node.session.auth.authmethod", "CHAP");
       update("node.session.auth.username", "USER");
       update("node.session.auth.password", "SECRET");
+    }
+    if (has_mutual_chap(resource)) {
+      update("node.session.auth.username_in", "TARGET_USER");
+      update("node.session.auth.password_in", "TARGET_SECRET");
     }
     commands.push_back(node + " --login");
     return {commands, portals.size() > 1 ? kMultipathAdvice : ""};

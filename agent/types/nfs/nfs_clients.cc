@@ -35,9 +35,10 @@ ClientGuide esxi_nfs_guide(const Versions& versions, const std::string& path, co
 ClientGuide windows_nfs_guide(const Versions& versions, std::string path, const ClientRequest& request) {
   if (!offers(versions, "3")) return {.warnings = {"Windows needs NFS 3; add it to versions"}};
   std::ranges::replace(path, '/', '\\');
-  return {{"# Install the feature Client for NFS first. A hard mount waits for the pool without a limit.",
-           "mount.exe -o mtype=hard " + powershell_quoted(R"(\\)" + request.addresses.front() + path) + " Z:"},
-          {"Hyper-V cannot store virtual machines on NFS; use an iSCSI pool for them"}};
+  return {
+      {"# Install the feature Client for NFS first. A hard mount waits for the pool without a limit.",
+       "mount.exe -o mtype=hard " + powershell_quoted(R"(\\)" + unc_host(request.addresses.front()) + path) + " Z:"},
+      {"Hyper-V cannot store virtual machines on NFS; use an iSCSI pool for them"}};
 }
 
 }  // namespace

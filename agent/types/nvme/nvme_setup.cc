@@ -24,7 +24,9 @@ class NvmeSetup final : public BlockSetup {
   void check(const ResourceConfig& resource, Review& review) const override {
     std::vector<files::SettingProblem> problems;
     if (resource.is("nvme-target")) {
-      problems = block::parse_nvme_target(resource.settings()).problems;
+      const block::Target target = block::parse_nvme_target(resource.settings());
+      problems = target.problems;
+      refuse_mounted_disks("namespaces", target, review);
       review_access(resource, "hosts", false, review);
     } else if (resource.is("nvme-port")) {
       const block::NvmePort port = block::parse_nvme_port(resource.settings());

@@ -26,6 +26,8 @@ struct ClientGuide {
 };
 
 std::string powershell_quoted(std::string_view text);
+// The address as a UNC path has it, without colons.
+std::string unc_host(std::string address);
 // What a hypervisor that stores virtual machines on the pool needs beside its connection.
 void add_hypervisor_timeouts(const ClientRequest& request, ClientGuide& guide);
 

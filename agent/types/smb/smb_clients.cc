@@ -6,20 +6,17 @@
 #include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
-namespace {
 
-// A UNC path cannot have colons.
-std::string unc_host(std::string address) {
-  if (!address.contains(':')) return address;
-  std::ranges::replace(address, ':', '-');
-  return address + ".ipv6-literal.net";
+files::SmbShare share_for_clients(const files::SmbServer& server) {
+  const auto writable = std::ranges::find(server.shares, false, &files::SmbShare::read_only);
+  if (writable != server.shares.end()) return *writable;
+  return server.shares.empty() ? files::SmbShare{"SHARE", ""} : server.shares.front();
 }
-
-}  // namespace
 
 ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& request) {
   const files::SmbServer parsed = files::parse_smb_server(server.settings());
-  const std::string share = parsed.shares.empty() ? "SHARE" : parsed.shares.front().name;
+  const files::SmbShare chosen = share_for_clients(parsed);
+  const std::string& share = chosen.name;
   ClientGuide guide{
       .warnings = {parsed.persistent_handles
                        ? "Samba calls persistent handles experimental, and keeps one for at most 300 s"
@@ -44,6 +41,7 @@ ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& 
                                  powershell_quoted(R"(\\)" + unc_host(request.addresses.front()) + "\\" + share))};
       break;
   }
+  if (chosen.read_only && chosen.writers.empty()) guide.warnings.push_back("the share " + share + " is read-only");
   if (!parsed.durable) guide.warnings.emplace_back("durable is off, so a move can lose writes that a program has made");
   return guide;
 }

@@ -3,9 +3,12 @@
 
 #include "agent/types/pool_config.h"
 #include "agent/types/setup/client_guide.h"
+#include "agent/types/smb/smb_settings.h"
 
 namespace hapair::cli {
 
+// The first one that is writable, if there is any.
+files::SmbShare share_for_clients(const files::SmbServer& server);
 ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& request);
 
 }  // namespace hapair::cli

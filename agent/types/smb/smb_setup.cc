@@ -102,8 +102,7 @@ class SmbSetup final : public TypeSetup {
                          const std::vector<std::string>& addresses) const override {
     if (resource.agent != "smb-server") return {};
     const files::SmbServer server = files::parse_smb_server(resource.settings());
-    const auto& shares = server.shares;
-    const std::string path = "//" + addresses.front() + "/" + (shares.empty() ? "SHARE" : shares.front().name);
+    const std::string path = "//" + addresses.front() + "/" + share_for_clients(server).name;
     return {{fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard{}", shell_quoted(path), pool.name.view(),
                          server.persistent_handles ? ",persistenthandles" : "")}};
   }

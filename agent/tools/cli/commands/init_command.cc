@@ -120,7 +120,7 @@ std::vector<std::string> client_lines(const agent::AgentConfig& config) {
 }
 
 // With --force, clients must keep seeing the same disks, even if a pool gets another address or home. Returns a warning
-// for each pool that is on other storage now.
+// for each pool that is on other storage now, or has another block size.
 std::vector<std::string> keep_identities(const std::string& file, PairPlan& plan) {
   const auto old = agent::load_agent_config(file);
   std::vector<std::string> warnings;
@@ -134,6 +134,11 @@ std::vector<std::string> keep_identities(const std::string& file, PairPlan& plan
                         "same data, give it {}",
                         pool.name, settings));
     }
+    if (const auto bytes = pool.kept_settings.find("block_size");
+        bytes != pool.kept_settings.end() && pool.option_or("block_size", "") != bytes->second)
+      warnings.push_back(
+          fmt::format("{} had blocks of {} bytes; clients cannot read their partitions with another size", pool.name,
+                      bytes->second));
   }
   return warnings;
 }
