@@ -52,8 +52,10 @@ class SmbPair(FreshServers):
             self.client.connect(node, Server(self, node), "client0", f"10.88.2.{NUMBERS[node]}/24", "master", "switch")
 
     def boot(self, node, bmc):
+        """Samba's cache folder is missing, as after a cleanup."""
         super().boot(node, bmc)
         self.shell(node, f"""mkdir /var/lib/samba; mount -t tmpfs tmpfs /var/log
+            mount -t tmpfs tmpfs /var/cache
             echo nameserver {CLIENT} >/etc/resolv.conf; useradd --no-log-init --uid 2001 alice""")
 
     def hapair(self, node, *words, data=""):

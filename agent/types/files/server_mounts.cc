@@ -81,6 +81,7 @@ void drop_foreign_mounts(const ServerPlaces& places, Changes& changes) {
 // The journal and the user databases are reached by links, because they create their folders again when they restart.
 void mount_private_folders(const ServerPlaces& places, const std::vector<std::string>& services, Changes& changes) {
   const std::string run = places.memory + "/run";
+  changes.make_folder(places.memory);  // an administrator may have emptied /var/cache
   changes.mount("tmpfs", places.memory, 0, "mode=755");
   for (const char* folder : {"/node", "/systemd", "/hapair"}) changes.make_folder(run + folder);
   changes.bind("/run", run + "/node");
