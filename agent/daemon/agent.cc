@@ -91,6 +91,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                  .turns_fixed = [this] { return engine_.turns_fixed(); },
                  .take_settings = std::bind_front(&Agent::take_settings, this),
                  .set_refused = [this](bool refused) { link_.set_refused_config(refused); },
+                 .expect_delay = [this] { update_service_timeout(true); },
                  .restart =
                      [this] {
                        restarts_in_place_ = true;
@@ -477,8 +478,7 @@ void Agent::sample_load() {
   sample.latest = link_.take_latest();
   if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
   const auto strain = load_.take(sample);
-  if (const auto timeout = service_timeout_.update(sample.when, load_.strain().factor > 1, engine_.config().policy))
-    set_service_timeout(*timeout);
+  update_service_timeout(load_.strain().factor > 1);
   if (strain) {
     link_.widen(strain->factor);
     step(LocalStrained{*strain});
@@ -559,6 +559,11 @@ void Agent::log(Record record) {
   step_times_.follow(entry, tally_);
   if (server_) server_->publish(kept);
   alerts_.send(kept);
+}
+
+void Agent::update_service_timeout(bool overloaded) {
+  if (const auto timeout = service_timeout_.update(clock_->now(), overloaded, engine_.config().policy))
+    set_service_timeout(*timeout);
 }
 
 control::v1::StatusReply Agent::status_without_health() {

@@ -127,6 +127,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void take_leftovers();
   void sample_load();
   void poll_services();
+  void update_service_timeout(bool overloaded);
   void log_partner_problem();
   void exit_if_due();
   void step_for_lease(const Event& event);

@@ -71,6 +71,7 @@ void Reloader::start(const StartNotes& notes) {
 }
 
 std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::string& by) const {
+  hooks_.expect_delay();
   auto next = load_agent_config(config_.source.file(), config_.places);
   if (!next) return std::unexpected(some_of(next.error().lines(), " (hapair check)"));
   const auto keys = ccm::load_keys(next->pair.key_file);

@@ -29,6 +29,7 @@ class Reloader {
     std::function<bool()> turns_fixed;  // see FenceRules
     std::function<void(AgentConfig, const ConfigChange&)> take_settings;
     std::function<void(bool)> set_refused;  // tells the partner that the file was refused at the start
+    std::function<void()> expect_delay;     // with many disks, the checks block the event loop
     std::function<void()> restart;
   };
 

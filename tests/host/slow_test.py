@@ -59,6 +59,14 @@ class SlowNode(smb_test.WithPair):
     def test_beta_keeps_serving_through_a_restart_and_a_new_pool(self):
         self.restart_and_add_a_pool("beta")
 
+    def test_systemd_waits_longer_for_a_reload(self):
+        def timeout():
+            return self.pair.servers["alpha"].show("hapaird.service", "WatchdogUSec")
+        self.set_up(self.pair.pool("office", "alpha", 10))
+        wait_until(lambda: timeout() == "3s", "the timeout is the unit's")
+        self.pair.hapair("alpha", "reload")
+        self.assertEqual(timeout(), "12s")
+
     def test_systemd_waits_for_an_overloaded_hapaird_but_replaces_a_hung_one(self):
         def show(name):
             return self.pair.servers["alpha"].show("hapaird.service", name)

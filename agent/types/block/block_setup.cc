@@ -114,9 +114,11 @@ void BlockSetup::refuse_mounted_disks(const char* parameter, const block::Target
   };
   for (const ResourceConfig& mount : review.pool->resources) {
     if (mount.parameter("directory").empty() || !mount.parameter("device").starts_with('/')) continue;
-    const agent::Locations mounted = names_of(mount.parameter("device"));
+    const std::string mounted = resolver.follow(mount.parameter("device")).path;
     for (const block::Disk& disk : target.disks) {
-      if (agent::overlap(mounted, names_of(disk.device)))
+      // Resolving a device is slow, and the path of a partition begins with that of its disk.
+      const std::string path = resolver.follow(disk.device).path;
+      if ((path.starts_with(mounted) || mounted.starts_with(path)) && agent::overlap(names_of(mounted), names_of(path)))
         review.problem(parameter, fmt::format("the clients' disk {} is also mounted on {}; give each its own",
                                               disk.device, mount.parameter("directory")));
     }
