@@ -20,6 +20,8 @@ SOURCE = Path(__file__).resolve().parents[2]
 NUMBERS = {"alpha": 1, "beta": 2}
 PATIENCE_S = 60
 PASSWORD = "two words;$(reboot)"
+UNITS = ("ccmd.service", "hapaird.service", "hapair-pools.target", "hapair-storage-stopping.service",
+         "hapair-shutting-down.service")
 
 REMOTE = """#!/usr/bin/python3
 import os, pickle, socket, sys
@@ -117,32 +119,39 @@ class FreshServers:
             raise AssertionError(f"{node}: {script}: {done.stderr}")
         return done.stdout
 
-    def boot(self, node, bmc):
-        server = self.servers[node] = private_systemd.PrivateSystemd()
-        self.add_cleanup(server.stop)
+    def add_units(self, server):
         programs = {
             "/usr/sbin/ccmd": "ccm/daemon/ccmd",
             "/usr/sbin/hapaird": "agent/daemon/hapaird",
             "/usr/bin/hapair": "agent/cli/hapair"
         }
-        for unit in ("ccmd.service", "hapaird.service", "hapair-pools.target", "hapair-storage-stopping.service",
-                     "hapair-shutting-down.service"):
+        for unit in UNITS:
             text = (SOURCE / "deploy/systemd" / unit).read_text().replace("ProtectHome=yes", "ProtectHome=no")
             for installed, built in programs.items():
                 text = text.replace(installed, f"{self.build}/{built}")
             server.unit(unit, text)
+
+    def add_programs(self, node):
+        """systemctl enable looks for units in the usual folders. /usr/local comes first in the search for programs."""
+        units = self.servers[node].units
+        self.shell(node, f"""cp {units}/*hapair* {units}/ccmd* /etc/systemd/system
+            mount -t tmpfs tmpfs /usr/local/bin; ln -s {self.build}/agent/files/hapair-files /usr/local/bin
+            cp -a /usr/lib/ocf /run/ocf; mount --bind /run/ocf /usr/lib/ocf
+            rm -rf /run/ocf/resource.d/hapair; ln -s {self.agents} /run/ocf/resource.d/hapair""")
+
+    def boot(self, node, bmc):
+        server = self.servers[node] = private_systemd.PrivateSystemd()
+        self.add_cleanup(server.stop)
+        self.add_units(server)
         server.start()
         (self.folder / f"bmc-{bmc}").write_text("on\n")
         server.bmc = bmc
-        # systemctl enable looks for units in the usual folders. /usr/local comes first in the search for programs.
-        self.shell(node, f"""hostname {node}; mount --make-rshared /; ip link set lo up
-            rm -rf /etc/hapair /etc/network; cp {server.units}/*hapair* {server.units}/ccmd* /etc/systemd/system
-            echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
-            mount -t tmpfs tmpfs /usr/local/bin; cd /usr/local/bin
+        self.shell(node, f"""hostname {node}; mount --make-rshared /; ip link set lo up; rm -rf /etc/hapair /etc/network
+            echo {uuid.uuid4()} >/run/boot_id; mount --bind /run/boot_id /proc/sys/kernel/random/boot_id""")
+        self.add_programs(node)
+        self.shell(node, f"""cd /usr/local/bin
             printf '#!/bin/sh\\necho "IP Address Source : Static"; echo "IP Address : {bmc}"\\n' >ipmitool
-            chmod +x ipmitool; ln -s {self.build}/agent/files/hapair-files .
-            cp -a /usr/lib/ocf /run/ocf; mount --bind /run/ocf /usr/lib/ocf
-            rm -rf /run/ocf/resource.d/hapair; ln -s {self.agents} /run/ocf/resource.d/hapair""")
+            chmod +x ipmitool""")
 
     def connect(self):
         for network in (0, 1):
