@@ -30,7 +30,9 @@ hapair_install_text(hapair lib/udev/rules.d deploy/udev/90-hapair.rules)
 install(FILES deploy/journal/hapair.catalog DESTINATION lib/systemd/catalog)
 install(DIRECTORY deploy/prometheus deploy/grafana DESTINATION share/hapair)
 install(FILES deploy/config/hapair.schema.json DESTINATION share/hapair)
-hapair_install_text(hapair ${CMAKE_INSTALL_DOCDIR} deploy/config/hapair.example.json deploy/config/hapair.minimal.json)
+hapair_install_text(hapair ${CMAKE_INSTALL_DOCDIR} deploy/config/hapair.example.json deploy/config/hapair.minimal.json
+  deploy/config/hapair.reserved-disks.json deploy/config/hapair.mailbox-disk.json deploy/config/hapair.drbd-witness.json)
+install(FILES CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN *.md PATTERN *.png)
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME words)

@@ -11,6 +11,7 @@ import time
 from world import sweep
 from world.command import ENVIRONMENT
 from world.config import GIVEBACK_STABLE_MS
+from world.config import use_own_agents
 from world.dashboards import PROGRAM as DASHBOARD_PROGRAM
 from world.dashboards import Dashboards, configured
 from world.faults import FAULTS, POOL, SURVIVOR, VICTIM, inject
@@ -19,7 +20,7 @@ from world.layout import NODES, POOLS, Layout, WorldError, now_ns
 from world.outcome import Outcome, Seen
 from world.shape import Shape
 from world.timeline import Entry, from_client, from_power, from_records, from_steps, from_watcher, render
-from world.world import CLUSTER_PROGRAMS, WORLD_PROGRAMS, Lock, World, check_machine
+from world.world import AGENT_PROGRAM, CLUSTER_PROGRAMS, WORLD_PROGRAMS, Lock, World, check_machine
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PRESET = "dev"  # shared with tests/run
@@ -76,7 +77,7 @@ def build(build_folder):
     say(f"Building in {build_folder} ...")
     jobs = os.environ.get("HAPAIR_JOBS", str(len(os.sched_getaffinity(0))))
     done = subprocess.run(["cmake", "--build", build_folder, "--parallel", jobs, "--target", *WORLD_PROGRAMS, *CLUSTER_PROGRAMS,
-                           DASHBOARD_PROGRAM], cwd=ROOT, check=False)
+                           AGENT_PROGRAM, DASHBOARD_PROGRAM], cwd=ROOT, check=False)
     if done.returncode != 0:
         raise WorldError("the build failed; see its output above")
     return build_folder
@@ -89,8 +90,9 @@ def shape_for(fault, hold_ms):
     def configure(node, configuration):
         if hold_ms is not None:
             configuration["takeover"]["hold_ms"] = hold_ms
+        use_own_agents(configuration)
         return configured(node, configuration)
-    return Shape(configure=configure)
+    return Shape(own_agents=True, configure=configure)
 
 
 class Demonstration:

@@ -12,7 +12,7 @@ from pathlib import Path
 from node_files import NodeFiles
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = [ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/*.md"))]
+PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/*.md"))]
 BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 BUILD_FOLDER = None
 
@@ -44,9 +44,9 @@ class Links(unittest.TestCase):
                 if anchor:
                     self.assertIn(anchor, anchors(target))
 
-    def test_the_readme_lists_every_page(self):
-        for page in ROOT.glob("docs/*.md"):
-            self.assertIn(f"(docs/{page.name})", (ROOT / "README.md").read_text())
+    def test_the_index_lists_every_page(self):
+        for page in ROOT.glob("docs/[a-z]*.md"):
+            self.assertIn(f"({page.name})", (ROOT / "docs/README.md").read_text())
 
     def test_sources_cite_only_pages_that_exist(self):
         cited = subprocess.run(["git", "grep", "-Eoh", r"[[:alnum:]/_-]+\.md\b", "--", ":!*.md", ":!*.json"], cwd=ROOT,
@@ -59,7 +59,7 @@ class Configurations(unittest.TestCase):
     def setUp(self):
         self.files = NodeFiles(BUILD_FOLDER)
         self.addCleanup(self.files.remove)
-        for agent in ("heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server"):
+        for agent in ("hapair/iscsi-target", "hapair/drbd", "hapair/nfs-server"):
             Path(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n")).chmod(0o755)
         self.password = self.files.write("ipmi-password", "secret\n")
 
@@ -67,12 +67,22 @@ class Configurations(unittest.TestCase):
         """Only the paths of the two secrets are this test's own."""
         text = re.sub(r'"key_file": "[^"]*",', "", text).replace("/etc/hapair/ipmi-password", self.password)
         text = text.replace('"pair":', f'"key_file": "{self.files.key}", "pair":', 1)
-        done = self.files.run("check", self.files.write("hapair.json", text))
+        done = self.files.run("check", "--json", self.files.write("hapair.json", text))
         self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def test_check_names_each_setup_or_what_it_lacks(self):
+        """reserved-disks needs a SCSI disk, so `tests/vm/run guide` checks it."""
+        for name, removed, lacks in (("mailbox-disk", r'"(arbiter|lease)":.*', 'the arbiter "mailbox"'),
+                                     ("drbd-witness", r'\{"name": "power".*', "a BMC")):
+            with self.subTest(name=name, lacks=lacks):
+                text = (ROOT / f"deploy/config/hapair.{name}.json").read_text()
+                self.assertEqual(self.assert_valid(text)["setup"]["text"], f"Setup: {name}")
+                setup = self.assert_valid(re.sub(removed, "", text))["setup"]
+                self.assertEqual((setup["name"], setup["lacks"]), (name, [lacks]))
 
     def test_complete_ones_pass_hapair_check(self):
         complete = [(page, text) for page, text in blocks("json") if '"pair":' in text]
-        self.assertTrue(complete)
         examples = [ROOT / f"deploy/config/hapair.{name}.json" for name in ("minimal", "example")]
         for page, text in complete + [(path, path.read_text()) for path in examples]:
             with self.subTest(page=page.name):

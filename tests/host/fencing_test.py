@@ -269,7 +269,7 @@ class Released(Pair):
     def test_each_node_takes_over_from_the_other_and_gives_back(self):
         def patient(node, configuration):
             if node == "beta":
-                configuration["takeover"] = {"hold_ms": 4000}  # as docs/upgrading.md advises
+                configuration["takeover"] = {"hold_ms": 4000}  # as CHANGELOG.md advises
         self.start("fence_ipmilan", patient, self.install_release)
         self.wait_health("ok", "alpha")
         self.assertEqual(self.status("beta")["fence_health"] == [],

@@ -23,7 +23,8 @@ POOL_A, POOL_B = POOLS
 
 
 def block_below(heading, language="sh"):
-    section = (ROOT / "docs/operations.md").read_text().split(f"\n## {heading}\n")[1]
+    text = "".join((ROOT / f"docs/{page}.md").read_text() for page in ("operations", "commands"))
+    section = text.split(f"## {heading}\n")[1]
     return re.search(rf"^```{language}\n(.*?)^```", section, re.MULTILINE | re.DOTALL)[1]
 
 
@@ -65,7 +66,7 @@ class TheManual(fencing_test.Pair):
             configuration = json.loads(path.read_text())
             change(configuration["pools"])
             path.write_text(json.dumps(configuration, indent=1))
-        return self.follow("Changing the configuration")
+        return self.follow("What a reload does")
 
     def touched(self, since):
         return {f"{event['pool']}/{event['fields']['resource']}" for node in NODES
@@ -98,7 +99,7 @@ class TheManual(fencing_test.Pair):
 
         since = now_ns()
         troubles.run(self.nodes["alpha"], "truncate", "-s1M", "/srv/pool-a/lun2.img")
-        lun = json.loads(block_below("Changing the configuration", "json"))
+        lun = json.loads(block_below("What a reload does", "json"))
         lun["parameters"]["target_iqn"] = POOL_A.iqn
         self.assertIn("add and start pool-a/lun2", self.edit(lambda pools: pools[0]["resources"].append(lun)))
         self.assertIn("lun2.img", self.exports())

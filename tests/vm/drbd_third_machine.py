@@ -17,7 +17,7 @@ LATE_S = 150  # longer than the login retries of open-iscsi
 
 def manual():
     """Returns the commands for the witness and for a node, and the disk. Only the address differs."""
-    text = Path(ROOT, "docs/fencing.md").read_text().partition("### A witness\n")[2].partition("\n### ")[0]
+    text = Path(ROOT, "docs/arbitration.md").read_text().partition("### A witness\n")[2].partition("\n## ")[0]
     text = text.replace("192.0.2.9", ARRAY_ADDRESS)
     on_witness, on_node = re.findall(r"```sh\n(.*?)```", text, re.DOTALL)
     return on_witness, on_node, re.search(r"--mailbox ([^`]+)`", text)[1]

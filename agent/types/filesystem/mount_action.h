@@ -1,4 +1,4 @@
-// The actions of ocf:hapair:filesystem, which mounts a pool's disk. See docs/storage.md.
+// The actions of ocf:hapair:filesystem, which mounts a pool's disk. See docs/resources.md.
 #pragma once
 
 #include <string>

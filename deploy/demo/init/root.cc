@@ -99,6 +99,8 @@ Outcome put_root_together(const NodeSpec& spec) {
       .bind("/usr", root + "/usr")
       .mount("none", root + "/usr", nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY)
       .bind(spec.programs, root + "/usr/local/sbin");
+  if (const std::string agents = spec.programs + "/ocf"; ::access(agents.c_str(), F_OK) == 0)
+    steps.bind(agents, root + "/usr/lib/ocf");
   steps.folder(root + "/etc").bind(spec.etc, root + "/etc").folder(root + "/var").bind(spec.var, root + "/var");
   steps.folder(root + "/dev").bind("/dev", root + "/dev").mount("shm", root + "/dev/shm", "tmpfs", 0, "mode=1777");
   steps.folder(root + "/dev/shm/hapair").bind(spec.shm, root + "/dev/shm/hapair");

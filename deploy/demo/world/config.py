@@ -30,6 +30,14 @@ def resources_of(pool):
     ]
 
 
+def use_own_agents(configuration: dict) -> None:
+    """The mount and the address that hapair init writes. Its iSCSI target is the kernel's, which two nodes cannot share."""
+    for pool in configuration["pools"]:
+        for resource, kind, kept in ((pool["resources"][0], "ocf:hapair:filesystem", ("device", "directory", "fstype")),
+                                     (pool["resources"][-1], "address", ("ip", "cidr_netmask"))):
+            resource.update(type=kind, parameters={name: resource["parameters"][name] for name in kept})
+
+
 def node_config(node, giveback_stable_ms):
     partner = partner_of(node)
     return {

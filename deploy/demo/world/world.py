@@ -20,6 +20,7 @@ HERE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # Programs that the build makes; each is also the name of its target.
 WORLD_PROGRAMS = ("hapair-demo-init", "hapair-demo-client", "hapair-demo-watcher")
 CLUSTER_PROGRAMS = ("ccmd", "hapair-shm-port", "hapaird", "hapair", "hapair-node-init")
+AGENT_PROGRAM = "hapair-files"
 # An operator's words, on a machine without systemd.
 REBOOT_COMMANDS = {"reboot": "INT", "poweroff": "TERM"}
 
@@ -162,8 +163,16 @@ class World:
         self.network.plug_in("client")
         self.power.start()
 
+    def _copy_agents(self) -> None:
+        """A node mounts this folder on /usr/lib/ocf."""
+        folder = shutil.copytree("/usr/lib/ocf", f"{self.layout.programs}/ocf", symlinks=True, ignore=shutil.ignore_patterns("hapair"))
+        shutil.copytree(f"{HERE}/../../resource-agents", f"{folder}/resource.d/hapair")
+
     def _copy_programs(self):
         wanted = WORLD_PROGRAMS + (CLUSTER_PROGRAMS if self.cluster else ())
+        if self.shape.own_agents:
+            wanted += (AGENT_PROGRAM,)
+            self._copy_agents()
         found = programs_below(self.build_folder, wanted)
         missing = [name for name in wanted if name not in found]
         if missing:

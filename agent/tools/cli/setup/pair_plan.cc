@@ -160,7 +160,7 @@ std::string configuration_of(const PairPlan& plan, Side side) {
   pools.reserve(plan.pools.size());
   for (const PlannedPool& pool : plan.pools) pools.push_back(pool_text(plan, pool));
   parts.push_back("  // The same on both nodes, in the same order\n  \"pools\": [\n" + comma_lines(pools) + "\n  ]");
-  return "// Created by hapair init. share/doc/hapair/hapair.example.json lists every key and its default.\n"
+  return "// Created by hapair init. share/doc/hapair/hapair.example.json shows more keys and their defaults.\n"
          "// After a change, run hapair apply.\n"
          "{\n" +
          comma_lines(parts) + "\n}\n";

@@ -384,13 +384,13 @@ TEST_F(AgentConfigFile, ASyntaxErrorComesWithItsLine) {
 }
 
 TEST_F(AgentConfigFile, TheExampleIsInOrderWhereItsAgentsAreInstalled) {
-  for (const char* agent : {"heartbeat/iSCSITarget", "heartbeat/iSCSILogicalUnit", "hapair/nfs-server"}) {
+  for (const char* agent : {"hapair/filesystem", "hapair/iscsi-target", "hapair/nfs-server"}) {
     folder_.write_script(std::string("ocf/resource.d/") + agent, "exit 0");
   }
   const auto config = load_agent_config(HAPAIR_EXAMPLE_CONFIG, places_);
   ASSERT_TRUE(config) << testing::PrintToString(config.error().lines());
   ASSERT_EQ(config->pools.size(), 2U);
-  EXPECT_THAT(config->pools[0].resources[2].after, ElementsAre(0, 1));
+  EXPECT_THAT(config->pools[0].resources[1].after, ElementsAre(0));
 }
 
 TEST_F(AgentConfigFile, BothNodesHashTheSame) {
