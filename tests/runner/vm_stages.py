@@ -41,6 +41,7 @@ def full_vm_stages() -> list[Stage]:
                                       "--case", parts)]
     return [
         vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install"),
+        vm("vm-guide", "the commands of the guide", "guide"),
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
         vm("vm-upgrade", "pools that 0.3.0 and 0.4.0 have started", "recipes --release 23cdf917",
            "stacks --release=23cdf917", "recipes --release 276b64d5", "stacks --release=276b64d5"),
