@@ -1,4 +1,4 @@
-// Turns observations of the partner into its state (the verdict; see the table in docs/concepts.md). It has one
+// Turns observations of the partner into its state (the verdict; see the table in docs/glossary.md). It has one
 // detector each for the rails' answers, ccmd's heartbeat, hapaird's heartbeat and every network. It does no I/O.
 //
 // Only authenticated data counts. A boot ID needs the session's MAC or the handshake's proof, and a phase needs the

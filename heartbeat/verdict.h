@@ -14,7 +14,7 @@
 
 namespace hapair::heartbeat {
 
-// The partner states of docs/concepts.md.
+// The partner states of docs/glossary.md.
 enum class Verdict : std::uint8_t {
   unknown,            // nothing was observed yet, or the local ccmd is silent
   unproven,           // something answers, but has not authenticated
