@@ -89,12 +89,23 @@ std::string DeviceAttempt::reason_to_skip(Instant now) const {
 
 void DeviceAttempt::prepare(Instant now) {
   if (std::string why = reason_to_skip(now); !why.empty()) return end(FenceResult::failed, std::move(why));
-  const Duration timeout = delays_disks() ? state().status_timeout(now) : plan().timeout;
+  if (!deferred_ && delays_disks() && state().query_is_late(now)) {
+    awaits_query_ = true;
+    due_ = now + kBmcPollInterval;
+    return;
+  }
   state().set_reserved(true);
   round_.out.emplace_back(EndQuery{device_});
   // After waiting for the turn, reuse the earlier status, so that a slow query cannot waste this turn too.
-  if (deferred_ || (!needs_trust(plan().status) && plan().status != StatusMeaning::message)) return announce(now);
-  call(Stage::querying, DeviceAction::status, timeout);
+  if (deferred_ || has_just_read_on() || (!needs_trust(plan().status) && plan().status != StatusMeaning::message))
+    return announce(now);
+  call(Stage::querying, DeviceAction::status, plan().timeout);
+}
+
+bool DeviceAttempt::has_just_read_on() const {
+  const auto& reading = state().reading();
+  return awaits_query_ && needs_trust(plan().status) && reading && reading->ended >= began_at_ &&
+         reading->state == PowerState::on;
 }
 
 void DeviceAttempt::on_call_done(Instant now, const CallResult& result) {

@@ -58,6 +58,7 @@ class DeviceAttempt {
   [[nodiscard]] DeviceState& state() const { return *round_.devices[device_]; }
   [[nodiscard]] bool delays_disks() const;
   [[nodiscard]] std::string reason_to_skip(Instant now) const;
+  [[nodiscard]] bool has_just_read_on() const;
   void prepare(Instant now);
   void on_first_status(Instant now, const CallResult& result);
   void announce(Instant now);
@@ -75,7 +76,8 @@ class DeviceAttempt {
   std::optional<Instant> due_;
   std::optional<Instant> sent_at_;
   bool deferred_ = false;
-  std::string objection_;  // the error text of a failed "off" call
+  bool awaits_query_ = false;  // one that began before this attempt
+  std::string objection_;      // the error text of a failed "off" call
   std::optional<Answer> answer_;
 };
 

@@ -24,9 +24,7 @@ void DeviceState::set_reserved(bool reserved) {
 // Before the first query has ended, nothing says how slow the device is.
 Duration DeviceState::patience() const { return reading_ ? std::max(kUnanswered, 2 * recent_query_) : plan_.timeout; }
 
-Duration DeviceState::status_timeout(Instant now) const {
-  return querying_ && now - next_.began >= kUnanswered ? std::min(patience(), plan_.timeout) : plan_.timeout;
-}
+bool DeviceState::query_is_late(Instant now) const { return querying_ && now - next_.began >= kUnanswered; }
 
 bool DeviceState::unresponsive(Instant now) const {
   return (querying_ && now - next_.began >= patience()) ||

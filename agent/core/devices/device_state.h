@@ -47,8 +47,8 @@ class DeviceState {
   [[nodiscard]] bool just_switched_off(Instant now) const;
   // True if a status query failed recently, or the current one takes much longer than the recent ones.
   [[nodiscard]] bool unresponsive(Instant now) const;
-  // The time for a round's first query if another level is waiting. Shorter if the current query is already late.
-  [[nodiscard]] Duration status_timeout(Instant now) const;
+  // True if the current query has run for so long that a new one would be slower to show a failure.
+  [[nodiscard]] bool query_is_late(Instant now) const;
   // Why fence rounds must not use this device; empty if they may.
   [[nodiscard]] std::string refusal() const;
 

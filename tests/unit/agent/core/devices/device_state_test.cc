@@ -26,12 +26,12 @@ class SlowDevice : public testing::Test {
                       DeviceTrust(Trust::trusted, {})};
 };
 
-TEST_F(SlowDevice, ALateQueryShortensTheNextOne) {
+TEST_F(SlowDevice, ALateQueryGetsTwiceTheUsualTime) {
   answer_after(seconds(3));
-  EXPECT_EQ(device_.status_timeout(now_), seconds(10));
+  EXPECT_FALSE(device_.query_is_late(now_));
   stay_silent_for(seconds(4));
   EXPECT_FALSE(device_.unresponsive(now_));
-  EXPECT_EQ(device_.status_timeout(now_), seconds(6));
+  EXPECT_TRUE(device_.query_is_late(now_));
   EXPECT_TRUE(device_.unresponsive(now_ + seconds(2)));
 }
 
@@ -45,7 +45,7 @@ TEST_F(SlowDevice, OneSlowAnswerIsForgotten) {
 TEST_F(SlowDevice, TheFirstQueryGetsTheWholeTimeout) {
   stay_silent_for(seconds(9));
   EXPECT_FALSE(device_.unresponsive(now_));
-  EXPECT_EQ(device_.status_timeout(now_), seconds(10));
+  EXPECT_TRUE(device_.unresponsive(now_ + seconds(1)));
 }
 
 }  // namespace
