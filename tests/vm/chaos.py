@@ -58,8 +58,7 @@ def scenario(lab, built, given):
     schedule = schedule_of(given)
     played = [schedule.header()]
     show(played[0])
-    if given.preset != PACKAGED:
-        built(given.preset, "hapair")
+    built(given.preset, "hapair")
     site = ChaosLab(lab.folder, schedule)
     lab.machines = site.machines
     chaos = Chaos(site)

@@ -14,11 +14,16 @@ PACKAGES = ("e2fsprogs", "sbd", "iptables", "fence-agents")
 MODULES = ("nf_tables", "nft_compat", "xt_multiport", "xt_tcpudp", "ipt_REJECT", "ip_tables", "iptable_filter")
 MONITORS = {"ocf:linbit:drbd": ('interval="29s" role="Promoted"', 'interval="31s" role="Unpromoted"'),
             "stonith": ('interval="1h"',)}
+TICKLES = "/var/lib/tickles"
+# portblock calls this with its list of connections. A pool without a file system has no shared folder for that.
+COPY_TICKLES = """#!/bin/sh
+cmp -s $1 /run/${1##*/}.sent || { ssh %s "cat >$1; sync $1" <$1 && cp $1 /run/${1##*/}.sent; }
+"""
 # Debian 12's portblock does not recognize its own rules, because iptables lists protocols by number.
 # nfsdcld must start after nfsserver has mounted its database, and with the init script the agent cannot stop it.
 PREPARATION = """sed -i '/echo "^DROP/s/${1}/6/' /usr/lib/ocf/resource.d/heartbeat/portblock
     systemctl disable --now hapaird ccmd nfs-server; systemctl stop nfsdcld; rm /etc/init.d/nfs-kernel-server
-    mkdir /etc/systemd/system/pacemaker.service.d
+    mkdir /var/lib/tickles /etc/systemd/system/pacemaker.service.d
     printf '[Unit]\\nAfter=open-iscsi.service\\n' >/etc/systemd/system/pacemaker.service.d/disks.conf"""
 
 
@@ -48,8 +53,8 @@ class ExpertPacemaker:
         return "".join((
             f'<group id="{pool.name}">', primitive(f"{pool.name}-block", "portblock", action="block", **rule),
             primitive(f"{pool.name}-ip", "IPaddr2", ip=pool.address, cidr_netmask=24), *service,
-            primitive(f"{pool.name}-unblock", "portblock", action="unblock", tickle_dir=self.files.directory, **rule),
-            "</group>"))
+            primitive(f"{pool.name}-unblock", "portblock", action="unblock", tickle_dir=TICKLES,
+                      sync_script="/root/copy_tickles", **rule), "</group>"))
 
     def services(self):
         """The target has hapair's agent, because Debian's call targetcli, which is very slow under emulation."""
@@ -76,8 +81,10 @@ class ExpertPacemaker:
 
     def cib(self):
         resources = self.fence_devices() + self.services()
-        rules = (f'<rsc_colocation id="together" score="INFINITY" rsc="{self.luns.name}" with-rsc="{self.files.name}"/>'
-                 f'<rsc_order id="tickles" first="fs" then="{self.luns.name}-unblock"/>')
+        together = 'rsc="{}" with-rsc="{}"'
+        if self.replicated:
+            together = 'rsc="{}-copies" rsc-role="Promoted" with-rsc="{}-copies" with-rsc-role="Promoted"'
+        rules = f'<rsc_colocation id="together" score="INFINITY" {together.format(self.luns.name, self.files.name)}/>'
         for name in self.replicated:
             clone = f"{name}-copies"
             resources += (f'<clone id="{clone}">{pairs("meta_attributes", clone, {"promotable": 1, "notify": "true"})}'
@@ -95,6 +102,8 @@ class ExpertPacemaker:
     def start(self):
         lab = self.lab
         lab.alpha.must("hapair pair stop", LONG_S)
+        for server in lab.servers:
+            server.put("/root/copy_tickles", (COPY_TICKLES % lab.partner_of(server).node).encode(), "755")
         lab.on_servers(lambda server: server.must(PREPARATION, LONG_S))
         for name in self.replicated:
             lab.on_servers(lambda server: server.must(RIVAL_SETTINGS.replace("luns", name), LONG_S))

@@ -72,9 +72,9 @@ class UnderPacemaker:
     def prepare(self, victim, fault):
         self.cluster.choose_fence(victim, fault != "cord")
         victim.must("crm_resource --resource files --clear && crm_resource --wait", LONG_S)
-        wait("portblock has listed each connection", lambda: victim.run(
-            "for peer in $(ss -Htn state established '( sport = 2049 or sport = 3260 )' | awk '{print $4}'); do "
-            "grep -qs $peer /srv/files/10.* || echo $peer; done; sync")[1].strip() == "")
+        peers = victim.must("ss -Htn state established '( sport = 2049 or sport = 3260 )' | awk '{print $4}'").split()
+        survivor, lists = self.cluster.lab.partner_of(victim), f"cat {expert_pacemaker.TICKLES}/*"
+        wait("the survivor knows each connection", lambda: set(peers) <= set(survivor.run(lists)[1].split()))
 
     def move(self, target):
         target.must(f"crm_resource --resource files --move --node {target.node}", LONG_S)

@@ -15,7 +15,7 @@ from install import expect
 from kernel import quietly
 from machine import MachineError
 from site_lab import SiteLab, SitePair, ask, hapair
-from stack_lab import LONG_S, PACKAGED, wait
+from stack_lab import LONG_S, wait
 from stack_pair import Pool
 
 FILES = Pool("files", "alpha", "nfs", "lvm", "10.9.1.101", folders=("more", "late"), fstype="ext4")
@@ -241,8 +241,7 @@ class Year:
 
 
 def scenario(lab, built, given):
-    if given.preset != PACKAGED:
-        built(given.preset, "hapair")
+    built(given.preset, "hapair")
     site = YearLab(lab.folder)
     lab.machines = site.machines
     try:
