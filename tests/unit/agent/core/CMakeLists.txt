@@ -7,7 +7,8 @@ hapair_test(agent_core_test UNITY
 set_source_files_properties(ownership_exploration_test.cc ownership_world.cc PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
 
 hapair_test(agent_core_classes_test UNITY
-  SOURCES devices/device_state_test.cc fencing/fence_history_test.cc fencing/fence_rule_test.cc
+  SOURCES devices/device_attempt_test.cc devices/device_state_test.cc fencing/fence_history_test.cc
+          fencing/fence_rule_test.cc
           lease/lease_manager_test.cc node/inhibition_set_test.cc
           ownership/ownership_store_test.cc partner/partner_ownership_test.cc partner/partner_tracker_test.cc
           partner/publisher_test.cc partner/stored_proof_test.cc placement/placement_test.cc placement/planned_moves_test.cc
