@@ -5,7 +5,7 @@
 // Failure Detector, SRDS 2004). The alternative, NFD-E, has a constant margin (Chen, Toueg, Aguilera: On the Quality of
 // Service of Failure Detectors, IEEE Transactions on Computers 51(5), 2002).
 //
-// tests/bench/detector-choice compares them on a live pair: an iWARP rail, 10 ms heartbeats, 20 s under each load. The
+// Each was given the recorded heartbeats of a live pair: an iWARP rail, 10 ms heartbeats, 20 s under each load. The
 // table has the false suspicions, and in brackets the mean timeout in ms:
 //   load       fixed 30 ms   NFD-E, margin 20 ms   phi 8         this, floor 30 ms
 //   idle        0 (30)        0 (30)                16 (12)       0 (30)

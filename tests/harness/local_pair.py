@@ -6,9 +6,9 @@ import shutil
 import signal
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 
+from driver import wait
 from world.layout import NODES, partner_of
 
 from .config import local_config, shm_rail, write_config
@@ -111,12 +111,8 @@ class LocalPair:
         return [json.loads(line) for line in lines if f'"kind":"{kind}"' in line]
 
     def wait(self, what, condition):
-        until = time.monotonic() + PATIENCE_S
-        while not condition():
-            if time.monotonic() > until:
-                said = "".join(self.hapair(node, "events", "--last", "30").stdout for node in NODES)
-                raise AssertionError(f"timed out waiting until {what}\n{said}")
-            time.sleep(0.1)
+        wait(what, condition, PATIENCE_S, 0.1,
+             lambda: "".join(self.hapair(node, "events", "--last", "30").stdout for node in NODES))
 
     def wait_partner(self, node, **expected):
         self.wait(f"{node} reports its partner as {expected}",

@@ -3,9 +3,9 @@
 import ctypes
 import os
 import subprocess
-import time
 from concurrent.futures import ThreadPoolExecutor
 
+from driver import wait
 from world.command import run
 from world.layout import WorldError
 
@@ -61,12 +61,9 @@ class NewNamespace(Namespace):
         private_mounts = ["--mount", "--propagation", "private"] * mounts
         self._holder = subprocess.Popen(dying_with_us("unshare", "--net", *private_mounts, "sleep", "infinity"))
         super().__init__(self._holder.pid, mounts)
-        until = time.monotonic() + START_TIMEOUT_S
         # Once it runs sleep, unshare has made the mounts private too.
-        while os.path.basename(os.readlink(f"/proc/{self.pid}/exe")) != "sleep":
-            if time.monotonic() > until:
-                raise WorldError("timed out waiting for a new network namespace")
-            time.sleep(0.01)
+        wait("the new network namespace exists",
+             lambda: os.path.basename(os.readlink(f"/proc/{self.pid}/exe")) == "sleep", START_TIMEOUT_S, 0.01)
         self.ip("link", "set", "lo", "up")
 
     def end(self):

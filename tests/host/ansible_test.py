@@ -11,9 +11,7 @@ import sys
 
 import apply_test
 from fresh_servers import NUMBERS, PASSWORD, SOURCE, UNITS, FreshServers
-
-sys.path.append(str(SOURCE / "tests/vm"))
-from install import as_next_build  # noqa: E402
+from vm.admin.install import as_next_build
 
 PACKAGES = SOURCE / "build/packages"
 SECRET = "another secret"

@@ -84,17 +84,21 @@ def init_shape(build_folder, agent="ipmi", change=lambda node, configuration: No
 
 class BmcWorld(World):
     """The BMCs listen on the client's address, which both nodes reach during a split."""
-    simulators = ()
+
+    def __init__(self, *arguments, **named):
+        super().__init__(*arguments, **named)
+        self.simulators = {}
 
     def build(self, *arguments, **named):
         super().build(*arguments, **named)
         self.start_bmcs()
 
-    def start_bmcs(self):
-        self.simulators = [self._start(node) for node in NODES]
+    def start_bmcs(self, *nodes):
+        self.simulators |= {node: self._start(node) for node in nodes or NODES if node not in self.simulators}
 
-    def stop_bmcs(self):
-        for simulator in self.simulators:
+    def stop_bmcs(self, *nodes):
+        for node in set(nodes or NODES) & set(self.simulators):
+            simulator = self.simulators.pop(node)
             simulator.kill()
             simulator.wait()
 

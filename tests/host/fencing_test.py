@@ -2,70 +2,40 @@
 
 usage: fencing_test.py BUILD_FOLDER [TEST...]"""
 
-import argparse
 import json
 import os
-import shutil
 import signal
-import subprocess
 import sys
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "deploy/demo"))
+sys.path[:0] = [str(ROOT / "deploy/demo"), str(ROOT / "tests")]
 import bmc  # noqa: E402
 import command_line  # noqa: E402
 import disturbances  # noqa: E402
-from demonstration import Demonstration  # noqa: E402
-from world.layout import NODES, POOLS, now_ns, partner_of  # noqa: E402
-from world.world import programs_below  # noqa: E402
+from driver.namespaces import NamespacePair  # noqa: E402
+from world.layout import NODES, POOLS, now_ns  # noqa: E402
 
 BUILD_FOLDER = None
-PATIENCE_S = 120
 
 
 class Pair(unittest.TestCase):
     def start(self, agent="ipmi", change=lambda node, configuration: None, prepare=lambda: None, **shape):
-        self.world = bmc.BmcWorld(BUILD_FOLDER, os.environ.get("HAPAIR_WORLD", "fencing"),
-                                  shape=bmc.init_shape(BUILD_FOLDER, agent, change, **shape))
-        self.nodes = self.world.machines
-        self.pair = Demonstration(argparse.Namespace(keep=False), self.world)
-        self.world.on_fenced = lambda node: None  # only the test switches a node on
-        self.addCleanup(self.pair.end)
-        self.world.claim()
-        self.world.build()
-        prepare()
-        self.world.watcher.start()
-        for machine in self.nodes.values():
-            machine.power_on()
-        for client in self.world.clients.values():
-            client.writes_per_second = 40
-            client.start()
-        self.wait_home()
+        pair = NamespacePair(BUILD_FOLDER, agent, change, **shape)
+        self.world, self.nodes, self.pair = pair.world, pair.world.machines, pair.demo
+        self.driver = pair
+        self.addCleanup(pair.close)
+        pair.start(prepare)
 
     def wait(self, what, condition):
-        try:
-            self.pair.wait(what, PATIENCE_S, lambda: condition() or self.pair.pause(0.2))
-        except Exception:
-            for node in NODES:
-                print("\n".join(f"{node}: {record['text']}" for record in self.pair.records(node)[-40:]))
-            for pool, client in self.world.clients.items():
-                print(pool, self.pair.holder(pool=pool), *map(client.last, ("progress", "session-lost", "dial-failed")))
-            print(f"failed to wait until {what}; the watcher's exit status: {self.world.watcher.process.poll()}")
-            raise
+        self.driver.wait(what, condition)
 
     def wait_served(self, pool, node):
-        def served():
-            holder, since_ns = self.pair.holder(pool=pool)
-            return holder == node and self.pair.writes_since(since_ns, pool)
-        self.wait(f"{node} serves {pool}", served)
+        self.driver.wait_served(pool, node)
 
     def wait_home(self):
-        for pool in POOLS:
-            self.wait_served(pool.name, pool.home)
-        for node in NODES:
-            self.wait("the partner is alive", lambda: self.status(node)["partner_status"]["verdict"] == "alive")
+        self.driver.wait_home()
 
     def wait_health(self, health, *nodes):
         for node in nodes or NODES:
@@ -250,111 +220,6 @@ class Slow(Pair):
         self.wait_served("pool-b", "alpha")
         confirmed = self.wait_event("alpha", "fence-confirmed", since_ns)
         self.assertGreaterEqual(float(confirmed["fields"]["took_ms"]), 1000 * msgwait_s)
-        self.assert_safe()
-
-
-class Released(Pair):
-    """Beta runs the first release, which tests/released-build builds."""
-    old_programs = ["ccmd", "hapaird"]
-    release = "e7fd02a"
-
-    def install_release(self):
-        folder = subprocess.check_output([ROOT / "tests/released-build", self.release], text=True).strip()
-        for name, path in programs_below(folder, self.old_programs).items():
-            programs = Path(self.world.layout.programs)
-            (programs / name).rename(programs / f"{name}.alpha")
-            shutil.copy2(path, programs / f"{name}.beta")
-            self.install(name, f'exec /usr/local/sbin/{name}.$(cat /etc/hostname) "$@"')
-
-    def test_each_node_takes_over_from_the_other_and_gives_back(self):
-        def patient(node, configuration):
-            if node == "beta":
-                configuration["takeover"] = {"hold_ms": 4000}  # as CHANGELOG.md advises
-        self.start("fence_ipmilan", patient, self.install_release)
-        self.wait_health("ok", "alpha")
-        self.assertEqual(self.status("beta")["fence_health"] == [],
-                         "hapaird" in self.old_programs and self.release == Released.release)
-        self.assertFalse(self.status("alpha")["configuration_differs"])
-        for pool in POOLS:
-            self.nodes[pool.home].cut_power()
-            self.wait_served(pool.name, partner_of(pool.home))
-            self.nodes[pool.home].power_on()
-            self.wait_home()
-        self.assert_safe()
-
-
-class ReleasedSplit(Pair):
-    old_programs, release, install_release = Released.old_programs, Released.release, Released.install_release
-
-    def test_a_split_leaves_one_survivor(self):
-        self.start("fence_ipmilan", prepare=self.install_release)
-        self.wait_health("ok", "alpha")
-        since_ns = now_ns()
-        self.world.network.part()
-        self.wait("a node is fenced", lambda: disturbances.fenced(self.world, since_ns))
-        victim = disturbances.fenced(self.world, since_ns)[0]
-        for pool in POOLS:
-            self.wait_served(pool.name, partner_of(victim))
-        self.assertEqual(disturbances.fenced(self.world, since_ns), [victim])
-        self.assert_safe()
-
-
-class ReleasedCcmd(Released):
-    old_programs = ["ccmd"]
-
-
-class ReleasedHapaird(Released):
-    old_programs = ["hapaird"]
-
-
-class ThirdRelease(Released):
-    release = "23cdf917"
-
-    def test_a_split_leaves_one_survivor(self):
-        self.start(prepare=self.install_release)
-        self.wait_health("ok")
-        since_ns = now_ns()
-        self.world.network.part()
-        self.wait_served("pool-b", "alpha")
-        self.assertEqual(disturbances.fenced(self.world, since_ns), ["beta"])
-        self.assert_safe()
-
-    def test_a_split_leaves_one_survivor_if_the_old_node_goes_first(self):
-        def patient(node, configuration):
-            if node == "alpha":
-                configuration["takeover"] = {"silence_ms": 4500}
-        self.start(change=patient, prepare=self.install_release)
-        self.wait_health("ok")
-        since_ns = now_ns()
-        self.world.network.part()
-        self.wait_served("pool-a", "beta")
-        self.assertEqual(disturbances.fenced(self.world, since_ns), ["alpha"])
-        self.assert_safe()
-
-
-class FourthRelease(ThirdRelease):
-    release = "276b64d5"
-
-
-class SecondRelease(ThirdRelease):
-    release = "8934805"
-
-    def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
-        def replicates(_node, configuration):
-            configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
-                {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
-
-        def install():
-            self.install_release()
-            agents = Path(self.world.layout.programs, "ocf/resource.d")
-            shutil.copytree(ROOT / "resource-agents", agents / "hapair")
-            (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
-            (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
-            self.install("hapaird", 'OCF_ROOT=/usr/local/sbin/ocf exec "$0.$(cat /etc/hostname)" "$@"')
-        self.start(change=replicates, prepare=install)
-        self.wait("health names the release", lambda: "upgrade beta" in self.hapair("alpha", "health").stdout)
-        self.nodes["alpha"].cut_power()
-        self.wait_served("pool-a", "beta")
         self.assert_safe()
 
 

@@ -8,15 +8,18 @@ import pickle
 import shutil
 import socketserver
 import subprocess
+import sys
 import tempfile
 import threading
-import time
 import uuid
 from pathlib import Path
 
 import private_systemd
 
 SOURCE = Path(__file__).resolve().parents[2]
+sys.path.append(str(SOURCE / "tests"))
+from driver import wait  # noqa: E402
+
 NUMBERS = {"alpha": 1, "beta": 2}
 PATIENCE_S = 60
 PASSWORD = "two words;$(reboot)"
@@ -54,11 +57,7 @@ def other(node):
 
 
 def wait_until(condition, what, details=str, patience_s=PATIENCE_S):
-    until = time.monotonic() + patience_s
-    while not condition():
-        if time.monotonic() > until:
-            raise AssertionError(f"timed out waiting until {what}\n{details()}")
-        time.sleep(0.2)
+    wait(what, condition, patience_s, 0.2, details)
 
 
 class FreshServers:

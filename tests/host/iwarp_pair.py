@@ -8,12 +8,12 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 
 import command_line
 
 sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from driver import wait  # noqa: E402
 from harness.config import dummy_pool, local_config, shm_rail, write_config  # noqa: E402
 from harness.network import NewNamespace, dying_with_us  # noqa: E402
 
@@ -131,11 +131,7 @@ class Pair:
 
     @staticmethod
     def wait_until(condition, what, patience_s=PATIENCE_S):
-        until = time.monotonic() + patience_s
-        while not condition():
-            if time.monotonic() > until:
-                raise AssertionError(f"waited {patience_s} s in vain until {what}")
-            time.sleep(0.01)
+        wait(what, condition, patience_s, 0.01)
 
     def start(self, node, program):
         where = {"ccmd": "ccm/daemon/ccmd", "hapaird": "agent/daemon/hapaird"}[program]

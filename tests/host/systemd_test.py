@@ -7,13 +7,13 @@ import json
 import os
 import signal
 import sys
-import time
 import unittest
 
 import command_line
 import private_systemd
 
 sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from driver import wait  # noqa: E402
 from harness.config import node_config, shm_rail  # noqa: E402
 
 SKIPPED = 77  # what ctest is told by SKIP_RETURN_CODE
@@ -50,11 +50,7 @@ exit 0
 
 
 def wait_until(condition, what):
-    until = time.monotonic() + PATIENCE_S
-    while not condition():
-        if time.monotonic() > until:
-            raise AssertionError(f"waited {PATIENCE_S} s in vain until {what}")
-        time.sleep(0.05)
+    wait(what, condition, PATIENCE_S, 0.05)
 
 
 class UnderSystemd(unittest.TestCase):

@@ -10,9 +10,9 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 
 sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from driver import wait  # noqa: E402
 from harness.config import dummy_pool, node_config, shm_rail, write_config, write_key  # noqa: E402
 from harness.corosync import write_corosync_conf  # noqa: E402
 from harness.network import Namespace, NewNamespace, dying_with_us  # noqa: E402
@@ -194,11 +194,7 @@ class FleetWorld:
         return int(children[0])
 
     def wait(self, what, condition):
-        until = time.monotonic() + self.patience_s
-        while not condition():
-            if time.monotonic() > until:
-                raise AssertionError(f"waited {self.patience_s} s in vain until {what}")
-            time.sleep(0.2)
+        wait(what, condition, self.patience_s, 0.2)
 
     def build_up(self):
         sweep()

@@ -41,12 +41,14 @@ def make_parser() -> argparse.ArgumentParser:
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--fast", dest="tier", action="store_const", const=Tier.FAST,
                         help="leave out clang-tidy, the simulator batch, the browser and the VMs")
+    choice.add_argument("--release", dest="tier", action="store_const", const=Tier.RELEASE,
+                        help="run the stages that qualify a release, apart from those that have passed at this commit")
     choice.add_argument("--full", dest="tier", action="store_const", const=Tier.FULL,
                         help="run every stage that has not passed at this commit; a skipped test is a failure")
     choice.add_argument("--only", metavar="STAGE", action="extend", type=lambda names: names.split(","),
                         help="run these stages (repeat it, or separate with commas) and the build that they need")
     parser.add_argument("--budget", metavar="TIME", type=duration_s, default=math.inf,
-                        help="stop after this time, such as 45m or 2h; the next --full continues from there")
+                        help="stop after this time, such as 45m or 2h; --release and --full can be continued")
     listing = parser.add_mutually_exclusive_group()
     listing.add_argument("--list", action="store_true", help="list all stages, or the selected ones, and run nothing")
     listing.add_argument("--history", action="store_true", help="likewise, with the commit at which each last passed")
@@ -129,17 +131,17 @@ def run(stages: list[Stage], execution: Execution, skipped: int) -> None:
 
 
 def run_selected(stages: list[Stage], options: argparse.Namespace, history: History) -> int:
-    full = options.tier == Tier.FULL
-    if full:
+    resumes = options.tier in (Tier.RELEASE, Tier.FULL)
+    if resumes:
         stages = remaining(stages, history)
-    if full or options.only:
+    if resumes or options.only:
         # Only the order of a tier makes sure that a stage in the background disturbs no other.
         stages = [dataclasses.replace(stage, background=False) for stage in stages]
     if not stages:
         print(f"tests/run: every stage has passed at {history.revision}. To repeat them, remove {history.path}.")
         return 0
     runnable = permitted(stages, may_skip=options.tier == Tier.FAST)
-    execution = Execution(LOGS, history, strict=full, budget_s=options.budget)
+    execution = Execution(LOGS, history, strict=resumes, budget_s=options.budget)
     run(runnable, execution, skipped=len(stages) - len(runnable))
     if execution.postponed:
         print_postponed(execution.postponed, history, options.budget)

@@ -185,11 +185,11 @@ class FullRun(WithHistory):
         self.assertEqual((execution.postponed, execution.passed), (["long"], ["short"]))
 
     def test_every_case_of_the_split_suites_is_in_one_stage(self):
-        sys.path.append(str(ROOT / "tests/vm"))
-        import boot_rules
-        import drbd_setups
-        import failures
-        import stacks
+        sys.path.append(str(ROOT / "tests"))
+        from vm.boot import boot_rules
+        from vm.drbd import drbd_setups
+        from vm.failures import failures
+        from vm.stacks import stacks
         suites = {"boot-rules": boot_rules.CASES, "stacks": stacks.STACKS}
         suites |= {f"drbd --setup {name}": (*each.faults, *each.procedures)
                    for name, each in drbd_setups.SETUPS.items()}

@@ -27,4 +27,6 @@ def remaining(stages: list[Stage], history: History) -> list[Stage]:
 
 
 def of_tier(stages: list[Stage], tier: Tier) -> list[Stage]:
+    if tier == Tier.RELEASE:
+        return with_builds([stage for stage in stages if stage.tier == tier], stages)
     return [stage for stage in stages if stage.tier <= tier]

@@ -5,10 +5,11 @@ from dataclasses import dataclass
 
 
 class Tier(enum.IntEnum):
-    """Each tier includes the ones before it."""
+    """Each tier includes the ones before it, except that RELEASE has only its own stages."""
     FAST = 1
     DEFAULT = 2
-    FULL = 3
+    RELEASE = 3
+    FULL = 4
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from stage import Stage, Tier
-from vm_stages import full_vm_stages, vm
+from vm_stages import full_vm_stages, release_vm_stages, vm
 
 LONG_EXPLORATIONS = (r"HandshakeExploration\..*StaleWrite"
                      r"|OwnershipExploration\..*(OnThreeDisks|OfWhich|WhileThePartner)")
@@ -78,18 +78,18 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("browser-long", Tier.FULL, "every operation and view of the dashboard", [["tests/browser/run"]],
               packages=("demo", "browser"), root=True),
         Stage("product", Tier.FULL, "build and install without test libraries", [["tests/product-build"]], after=None),
-        build("build-asan", Tier.FULL, "the asan preset", "asan"),
-        Stage("asan", Tier.FULL, "tests under AddressSanitizer and UndefinedBehaviorSanitizer",
+        build("build-asan", Tier.RELEASE, "the asan preset", "asan"),
+        Stage("asan", Tier.RELEASE, "tests under AddressSanitizer and UndefinedBehaviorSanitizer",
               [["env", "HAPAIR_SCHEDULES=100", *ctest("asan", "asan", "-LE", "host|fuzz", "-E", TOO_SLOW_FOR_ASAN)]],
               after="build-asan", packages=("tests", "demo", "cluster"), root=True),
         Stage("fuzz", Tier.FULL, "each fuzz target for a fixed number of inputs", [ctest("fuzz", "asan", "-L", "fuzz")],
               after="build-asan"),
-        build("build-tsan", Tier.FULL, "the tsan preset", "tsan"),
-        Stage("tsan", Tier.FULL, "tests under ThreadSanitizer",
+        build("build-tsan", Tier.RELEASE, "the tsan preset", "tsan"),
+        Stage("tsan", Tier.RELEASE, "tests under ThreadSanitizer",
               [ctest("tsan", "tsan", "-LE", "host", "-E", UNFIT_FOR_TSAN)],
               after="build-tsan", packages=("tests", "demo"), root=True),
         Stage("mutants", Tier.FULL, "the simulator finds every seeded bug", [[*sim, "--mutants"]]),
-        Stage("sim-combined", Tier.FULL, "simulator, 30,000 seeds that combine all features",
+        Stage("sim-combined", Tier.RELEASE, "simulator, 30,000 seeds that combine all features",
               [[*sim, "--first", "1000000000000", "--runs", "30000"]]),
         Stage("forecast", Tier.FULL, "the forecast of 200 configurations, checked by the simulator",
               [["env", "HAPAIR_CONFIGURATIONS=200", "build/dev/tests/scenario/forecast_test"]]),
@@ -121,10 +121,8 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("fence-agents", Tier.FULL, "fence_redfish, fence_pve and fence_virsh against mocks, and a witness",
               [["/usr/bin/python3", "-B", "tests/host/fence_agents_test.py", "build/dev"]],
               packages=("tests", "demo"), root=True),
-        Stage("upgrade", Tier.FULL, "mixed pairs and a rolling upgrade from each release",
-              [["/usr/bin/python3", "-B", "tests/host/fencing_test.py", "build/dev",
-                "Released", "ReleasedSplit", "ReleasedCcmd", "ReleasedHapaird", "SecondRelease", "ThirdRelease",
-                "FourthRelease"],
+        Stage("upgrade", Tier.RELEASE, "mixed pairs and a rolling upgrade from each release",
+              [["/usr/bin/python3", "-B", "tests/system/mixed_releases_test.py", "build/dev"],
                ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev",
                 "FirstRelease", "SecondRelease", "ThirdRelease", "FourthRelease"]],
               packages=("tests", "demo"), root=True),
@@ -141,5 +139,6 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         interop("quorum", "leases with a Corosync quorum device"),
         interop("fleet", "four pairs in one Corosync cluster"),
         interop("acceleration", "Pacemaker failover with and without hapair's detection", "--trials", "1"),
+        *release_vm_stages(),
         *full_vm_stages(),
     ]

@@ -1,24 +1,23 @@
-"""The stages of the full tier that run in virtual machines. Each boots its own, so it takes a few cases, not one."""
+"""The long stages that run in virtual machines. Each boots its own, so it takes a few cases, not one."""
 
 from stage import Stage, Tier
 
 # By setup, and then by the end of the stage's name.
 FAILURES = {
     "reserved": {"links": "manual-mount split switch", "power": "mains alone", "hangs": "hang resume",
-                 "resets": "panic reset", "stopped": "resume-stopped", "repair": "survivor"},
-    "leased": {"power": "mains alone switch", "hangs": "hang panic reset", "repair": "survivor",
+                 "resets": "panic reset", "stopped": "resume-stopped"},
+    "leased": {"power": "mains alone switch", "hangs": "hang panic reset",
                "limits": "tolerance slow-stop", "moves": "target-dies"},
     "array": {"paths": "array-pause new-login", "growth": "grow"},
     "layers": {"zfs": "layers replace resume"},
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
-DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join",
-                "repair": "survivor"}
+DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
 CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load", "fencing": "fencing"}
-CHAOS_SEEDS = {"": (2, 3, 4, 5), "linux-image-6.12-amd64": (1, 6, 7, 8)}  # by kernel
+CHAOS_SEEDS = {"": (11, 12, 13), "linux-image-6.12-amd64": (14, 15, 16)}  # by kernel
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
 
@@ -35,16 +34,35 @@ def in_parts(name: str, description: str, suite: str, option: str, parts: dict[s
                " ".join([suite, *(f"{option} {case}" for case in cases.split())])) for part, cases in parts.items()]
 
 
+def replay(schedule: str) -> str:
+    return f"chaos --replay tests/vm/chaos/{schedule}.schedule"
+
+
+def release_vm_stages() -> list[Stage]:
+    return [
+        vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install",
+           tier=Tier.RELEASE),
+        *(vm(f"vm-{setup}", "NFS, SMB, iSCSI and NVMe through a move, a hang and a long repair", replay(setup),
+             tier=Tier.RELEASE) for setup in ("reserved-disks", "mailbox-disk", "drbd-witness")),
+        vm("vm-upgrade", "a rolling upgrade from 0.4.0 under stock clients", "stacks --release=276b64d5",
+           tier=Tier.RELEASE),
+        vm("vm-early-boot", "ccmd in images of initramfs-tools and dracut", "early-boot",
+           "early-boot --initramfs dracut-systemd", tier=Tier.RELEASE),
+    ]
+
+
 def full_vm_stages() -> list[Stage]:
     failures = [stage for setup, parts in FAILURES.items()
                 for stage in in_parts(f"vm-failures-{setup}", "a pair under NFS load", f"failures --setup {setup}",
                                       "--case", parts)]
     return [
-        vm("vm-install", "Getting started and the Debian packages, from installation to purge", "install"),
+        Stage("vm-driver", Tier.FULL, "VMs: the example of a system test",
+              [["/usr/bin/python3", "-B", "tests/system/power_off_test.py", "build/dev", "--vms"]],
+              packages=("tests", "vm"), root=True),
         vm("vm-guide", "the commands of the guide", "guide"),
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
-        vm("vm-upgrade", "pools that 0.3.0 and 0.4.0 have started", "recipes --release 23cdf917",
-           "stacks --release=23cdf917", "recipes --release 276b64d5", "stacks --release=276b64d5"),
+        vm("vm-upgrade-agents", "every recipe that 0.3.0 and 0.4.0 have started", "recipes --release 23cdf917",
+           "stacks --release=23cdf917", "recipes --release 276b64d5"),
         vm("vm-upgrade-leases", "an upgrade from 0.4.0 under leases", "stacks --leased-release=276b64d5"),
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
@@ -62,7 +80,7 @@ def full_vm_stages() -> list[Stage]:
                   DRBD_LAYERS),
         vm("vm-year", "an administrator's jobs, from the first drill to a restore", "year --preset packages"),
         vm("vm-chaos-checks", "each check of the chaos runs finds a seeded fault", "chaos --prove"),
-        vm("vm-chaos-regressions", "rounds that have found faults", "chaos --replay tests/vm/regressions.schedule"),
+        vm("vm-chaos-regressions", "rounds that have found faults", replay("regressions")),
         *(vm(f"vm-chaos-{seed}", "random faults and commands", f"chaos --seed {seed} --time 45m", kernel=kernel)
           for kernel, seeds in CHAOS_SEEDS.items() for seed in seeds),
         vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),
@@ -74,9 +92,8 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-leases", "takeover without a fence device", "leases"),
         vm("vm-poison", "self-fencing", "poison"),
         vm("vm-drills", "drills that need a whole machine", "drills"),
-        vm("vm-early-boot", "ccmd in an initramfs-tools image", "early-boot", "early-boot --vlan 100 --unnamed"),
-        vm("vm-dracut", "ccmd in dracut images", "early-boot --fabric iwarp --initramfs dracut",
-           "early-boot --initramfs dracut-systemd"),
+        vm("vm-early-variants", "early boot on a VLAN, and dracut without systemd", "early-boot --vlan 100 --unnamed",
+           "early-boot --fabric iwarp --initramfs dracut"),
         vm("vm-boot-faults", "bad input in the initramfs, and a panic", "early-boot --bad-input", "early-boot --panic"),
         *in_parts("vm-boot-rules", "ownership after power failures", "boot-rules", "--case", BOOT_RULES),
     ]

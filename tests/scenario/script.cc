@@ -280,7 +280,7 @@ const std::map<std::string, NodeCommand>& node_commands() {
   return commands;
 }
 
-// What a ccmd with real-time priority and locked memory was found to feel of them (tests/bench/detector-choice),
+// What a ccmd with real-time priority and locked memory was found to feel of them,
 // rounded up: no look came more than 3 ms late with busy cores or disks, where memory was taken eight in two thousand
 // came 30 to 50 ms late.
 const std::map<std::string, Load>& loads() {

@@ -1,0 +1,95 @@
+"""One pair with a pool on a reserved disk, a pool on LVM on DRBD, and a pool on ZFS on DRBD."""
+
+import os
+
+from driver import LONG_S, expect, show, wait
+from vm.drbd.drbd_cases import DrbdCases
+from vm.labs.failure_lab import FailureLab, ReplicatingServer
+from vm.labs.stack_lab import DISK_BYTES
+from vm.labs.stack_pair import Pool
+
+GROWTH_BYTES = 96 << 20
+REPLICATED = (Pool("office", "beta", "smb", "drbd", "10.9.1.108", layer="lvm"),
+              Pool("tank", "alpha", "nfs", "drbd", "10.9.1.105", layer="zfs"))
+
+
+class LayersLab(FailureLab):
+    server_class = ReplicatingServer
+    own_disks = tuple(pool.name for pool in REPLICATED)
+
+    def __init__(self, folder):
+        super().__init__(folder, reservable=True)
+        self.shared_disk = ""
+        for server in self.servers:
+            server.new_disks({"office": DISK_BYTES, "tank": 96 << 20})
+
+    def set_up(self, preset):
+        self.shared_disk = self.start(preset, ["homes"], True)["homes"]
+
+
+class LayersCases(DrbdCases):
+    lab_class = LayersLab
+    faults = ("grow", "move", "power-off", "mains")
+    procedures = ("lvm-filter", "held-shutdown")
+
+    def __init__(self, lab):
+        self.shared = Pool("homes", "alpha", "nfs", "disk", "10.9.1.102", disk=lab.shared_disk)
+        super().__init__(lab, (self.shared, *REPLICATED))
+
+    def lvm_filter(self):
+        for server in self.lab.servers:
+            said = server.must("pvs --foreign --noheadings -o pv_name 2>/dev/null", LONG_S).split()
+            expect(said == ["/dev/drbd101"] * (server is self.lab.beta),
+                   f"LVM on {server.node} does not see the disk below DRBD: {said}")
+        server = self.lab.alpha
+        server.must("""echo 'devices { global_filter = ["r|^/dev/zd|"] }' >>/etc/lvm/lvm.conf""")
+        wait("health names the hidden filter", lambda: "replaces a newer one" in " ".join(
+            server.run("hapair health", LONG_S)[1].split()))
+        said = server.must("hapair prepare && lvmconfig devices/global_filter", LONG_S)
+        expect("/dev/zd" in said and "virtio-" in said, f"prepare joins both filters: {said}")
+
+    def grow(self, owner):
+        """From the standby. The second run must change nothing."""
+        standby, pool = self.partner_of(owner), self.pool_of(owner)
+
+        def size():
+            return int(owner.must(f"df --block-size=1 --output=size {pool.directory} | tail -n 1", LONG_S))
+        before = size()
+        for server in self.lab.servers:
+            old_bytes = os.path.getsize(server.disk_file(pool.name))
+            server.qmp("block_resize", device=pool.name, size=old_bytes + GROWTH_BYTES)
+        command = f"hapair pool grow {pool.name}"
+        show(standby.must(command, LONG_S))
+        expect(size() > before + GROWTH_BYTES // 4, f"{pool.directory} has grown from {before} to {size()} bytes")
+        expect("No volume or file system had to grow" in standby.must(command, LONG_S), "a repetition is harmless")
+        wait("the standby shows the free space",
+             lambda: "free of" in standby.must(f"hapair pool status {pool.name}", LONG_S), 90)
+        self.pair.wait_writes()
+
+    def move(self, victim):
+        survivor, pool = self.partner_of(victim), self.pool_of(victim)
+        victim.must(f"hapair pool move {pool.name} {survivor.node} --wait", LONG_S)
+        self.pair.wait_served(survivor, [pool])
+        self.pair.wait_writes()
+        victim.must(f"hapair pool clear {pool.name}", LONG_S)
+
+    def mains(self, victim):
+        """The disks permit the reserved pool, and nothing else."""
+        survivor, pool = self.partner_of(victim), self.pool_of(victim)
+        victim.fault("mains-loss")
+        self.pair.wait_served(survivor, [self.shared])
+        wait("health asks for a confirmation", lambda: "confirm-down" in survivor.run("hapair health", LONG_S)[1])
+        expect(pool.name not in survivor.serves(), f"{pool.name} waits for a proof of its own")
+        wait("the confirmation is accepted", lambda: survivor.run(f"hapair confirm-down {victim.node}", LONG_S)[0] == 0)
+        self.wait_alone(survivor)
+        victim.fault("mains-return")
+        victim.wait_multi_user()
+
+    def held_shutdown(self):
+        alpha, beta = self.lab.servers
+        alpha.fault("mains-loss")
+        beta.must("(dd if=/dev/zero of=/srv/office/held bs=4k count=1 conv=fsync >/dev/null 2>&1 &)")
+        wait("DRBD holds the writes", lambda: beta.replication(self.pool_of(beta)).get("writes_held"))
+        boots = self.lab.power[beta].boots
+        beta.send("systemctl reboot")
+        wait("the shutdown ends", lambda: self.lab.power[beta].boots > boots, 2 * LONG_S)
