@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include "agent/base/os/text.h"
+#include "agent/types/lvm/lvm_command.h"
 #include "agent/types/pool_usages.h"
 #include "ccm/base/fd.h"
 
@@ -14,12 +15,11 @@ namespace {
 constexpr std::string_view kKeptFreeTag = "hapair-keep-free-";
 
 std::vector<std::string> lvm_report(const char* command, const char* field, const std::string& name) {
-  return {"lvm", command, "--noheadings", "--nosuffix", "--units", "b", "-o", field, "--", name};
+  return agent::lvm_command({command, "--noheadings", "--nosuffix", "--units", "b", "-o", field, "--", name});
 }
 
 Checked run_lvm(std::vector<std::string> words) {
-  words.insert(words.begin(), "lvm");
-  const auto done = words_from(words);
+  const auto done = words_from(agent::lvm_command(std::move(words)));
   return done ? Checked() : std::unexpected(done.error());
 }
 

@@ -1,13 +1,14 @@
 // Volume groups as a storage layer.
 #include <algorithm>
 #include "agent/storage/layer.h"
+#include "agent/types/lvm/lvm_command.h"
 
 namespace hapair::agent {
 namespace {
 
 // It changes nothing and takes no lock.
 std::vector<std::string> lvm_report(const char* command, const char* fields) {
-  return {"lvm", command, "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", fields};
+  return lvm_command({command, "--readonly", "--foreign", "--noheadings", "--separator", "|", "-o", fields});
 }
 
 void take_physical_volumes(const std::string& output, ToolReports& reports) {

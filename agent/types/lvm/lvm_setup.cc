@@ -8,6 +8,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/files/settings.h"
+#include "agent/types/lvm/lvm_command.h"
 #include "agent/types/lvm/lvm_growth.h"
 #include "agent/types/lvm/lvm_settings.h"
 #include "agent/types/pool_usages.h"
@@ -82,7 +83,7 @@ std::string plan_system_id(const std::string& settings, Steps& steps) {
 // group that a running resource has activated under the partner's ID, because a disk is missing.
 void plan_volume_group(const std::string& group, const std::string& own_id, Steps& steps) {
   const auto report = [&group](const char* command, const char* field) {
-    return answer_of({"lvm", command, "--foreign", "--noheadings", "-o", field, "--", group});
+    return answer_of(agent::lvm_command({command, "--foreign", "--noheadings", "-o", field, "--", group}));
   };
   const auto owner = report("vgs", "systemid");
   if (!owner) return;
@@ -90,18 +91,18 @@ void plan_volume_group(const std::string& group, const std::string& own_id, Step
   const bool in_service = own || ::access(("/run/hapair-lvm/" + group).c_str(), F_OK) == 0;
   if (!in_service && report("lvs", "lv_active").value_or("").contains("active")) {
     steps.push_back({.what = "deactivate the volume group " + group + " on this node",
-                     .command = {"lvm", "vgchange", "--activate", "n", "--", group},
+                     .command = agent::lvm_command({"vgchange", "--activate", "n", "--", group}),
                      .remedy = "unmount its volumes, and remove them from /etc/fstab",
                      .urgent = true});
   }
   if (owner->empty() || (own && report("vgs", "autoactivation") == "enabled")) {
     steps.push_back({.what = "keep the volume group " + group + " from being activated at boot",
-                     .command = {"lvm", "vgchange", "--setautoactivation", "n", "--", group},
+                     .command = agent::lvm_command({"vgchange", "--setautoactivation", "n", "--", group}),
                      .urgent = own});
   }
   if (!owner->empty()) return;
   steps.push_back({.what = "give the volume group " + group + " a system ID",
-                   .command = {"lvm", "vgchange", "--yes", "--systemid", own_id, "--", group},
+                   .command = agent::lvm_command({"vgchange", "--yes", "--systemid", own_id, "--", group}),
                    .urgent = true});
 }
 
@@ -112,7 +113,7 @@ void check_filter(Review& review) {
   const bool merged = settings_in(kLvmLocalSettings).contains(drbd->disk + "$|") && !agent::main_filter().empty();
   if (!merged && !has_foreign_filter()) return;
   const std::string said =
-      agent::run_tool({"lvm", "pvs", "--readonly", "--", drbd->disk}, std::chrono::seconds(30)).err;
+      agent::run_tool(agent::lvm_command({"pvs", "--readonly", "--", drbd->disk}), std::chrono::seconds(30)).err;
   if (said.contains("filter")) return;
   review.problem(
       "", fmt::format("LVM could write to {0} behind DRBD's back; put \"r|^{0}$|\" first in its global_filter, and "
@@ -123,9 +124,9 @@ void check_filter(Review& review) {
 // Only a list of volumes shows that one is missing. The group may not be visible here, or be new.
 void check_volumes_exist(const std::string& group, Review& review) {
   if (agent::drbd_of(*review.pool) && !path_exists("/dev/" + group)) return;
-  const agent::ProcessResult listed =
-      agent::run_tool({"lvm", "lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_path", "--", group},
-                      std::chrono::seconds(30));
+  const agent::ProcessResult listed = agent::run_tool(
+      agent::lvm_command({"lvs", "--foreign", "--readonly", "--noheadings", "-o", "lv_path", "--", group}),
+      std::chrono::seconds(30));
   const std::vector<std::string> volumes = files::split_trimmed(listed.out, "\n");
   const std::string folder = "/dev/" + group + "/";
   if (!listed.succeeded() || !listed.out.contains(folder)) return;
@@ -165,11 +166,11 @@ class LvmSetup final : public TypeSetup {
   void create_storage(const ResourceConfig& resource, NewStorage& storage) const override {
     if (!is_volume_group(resource)) return;
     const std::string group = resource.parameter("vgname");
-    storage.commands.push_back({"lvm", "vgcreate", "--setautoactivation", "n", "--", group, storage.disk});
-    storage.closing = {"lvm", "vgchange", "--activate", "n", "--", group};
+    storage.commands.push_back(agent::lvm_command({"vgcreate", "--setautoactivation", "n", "--", group, storage.disk}));
+    storage.closing = agent::lvm_command({"vgchange", "--activate", "n", "--", group});
     for (const auto& [name, mib] : storage.add_volumes_in("/dev/" + group + "/", storage.bytes >> 20U)) {
       storage.commands.push_back(
-          {"lvm", "lvcreate", "--yes", "--size", fmt::format("{}m", mib), "--name", name, "--", group});
+          agent::lvm_command({"lvcreate", "--yes", "--size", fmt::format("{}m", mib), "--name", name, "--", group}));
     }
   }
 
