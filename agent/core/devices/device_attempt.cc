@@ -83,7 +83,7 @@ std::string DeviceAttempt::reason_to_skip(Instant now) const {
     return "taking only the disks of " + round_.partner + " would prove nothing";
   if (plan().status != StatusMeaning::reservation && round_.only_disks)
     return "not used, because " + round_.partner + " may be the healthy node";
-  if (delays_disks() && (state().unresponsive(now) || awaited_in_vain(now))) return "it does not answer status queries";
+  if (delays_disks() && state().unresponsive(now)) return "it does not answer status queries";
   return state().refusal();
 }
 
@@ -102,15 +102,10 @@ void DeviceAttempt::prepare(Instant now) {
   call(Stage::querying, DeviceAction::status, plan().timeout);
 }
 
-// A query ends without a reading if it times out and the device has other settings to try.
-bool DeviceAttempt::awaited_in_vain(Instant now) const {
-  return awaits_query_ && !state().query_is_late(now) && !has_new_reading();
-}
-
-bool DeviceAttempt::has_new_reading() const { return state().reading() && state().reading()->ended >= began_at_; }
-
 bool DeviceAttempt::has_just_read_on() const {
-  return awaits_query_ && needs_trust(plan().status) && has_new_reading() && state().reading()->state == PowerState::on;
+  const auto& reading = state().reading();
+  return awaits_query_ && needs_trust(plan().status) && reading && reading->ended >= began_at_ &&
+         reading->state == PowerState::on;
 }
 
 void DeviceAttempt::on_call_done(Instant now, const CallResult& result) {
@@ -134,6 +129,8 @@ void DeviceAttempt::on_call_done(Instant now, const CallResult& result) {
 
 void DeviceAttempt::on_first_status(Instant now, const CallResult& result) {
   if (result.state == PowerState::on) return announce(now);
+  if (state().tries_other_settings() && !delays_disks())
+    return call(Stage::querying, DeviceAction::status, plan().timeout);
   if (result.state == PowerState::unknown)
     return end(FenceResult::failed, "the status query failed: " + result.failure);
   // Clear an old SBD message first, or fence_sbd would report success without waiting for msgwait.

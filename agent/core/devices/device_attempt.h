@@ -58,8 +58,6 @@ class DeviceAttempt {
   [[nodiscard]] DeviceState& state() const { return *round_.devices[device_]; }
   [[nodiscard]] bool delays_disks() const;
   [[nodiscard]] std::string reason_to_skip(Instant now) const;
-  [[nodiscard]] bool awaited_in_vain(Instant now) const;
-  [[nodiscard]] bool has_new_reading() const;
   [[nodiscard]] bool has_just_read_on() const;
   void prepare(Instant now);
   void on_first_status(Instant now, const CallResult& result);

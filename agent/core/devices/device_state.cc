@@ -27,7 +27,7 @@ Duration DeviceState::patience() const { return reading_ ? std::max(kUnanswered,
 bool DeviceState::query_is_late(Instant now) const { return querying_ && now - next_.began >= kUnanswered; }
 
 bool DeviceState::unresponsive(Instant now) const {
-  return (querying_ && now - next_.began >= patience()) ||
+  return tries_other_settings_ || (querying_ && now - next_.began >= patience()) ||
          (reading_ && reading_->state == PowerState::unknown && now - reading_->ended < kRecentFailure);
 }
 
@@ -38,7 +38,7 @@ void DeviceState::begin_reading(Instant now, const Presence& partner) {
 }
 
 bool DeviceState::take_reading(Instant now, PowerState state, const Presence& partner, std::string failure) {
-  querying_ = false;
+  querying_ = tries_other_settings_ = false;
   const bool recovered = reading_ && reading_->state == PowerState::unknown && state == PowerState::on;
   reading_ = {.began = next_.began,
               .ended = now,

@@ -27,6 +27,8 @@ class DeviceState {
   void begin_reading(Instant now, const Presence& partner);
   // Returns true if the device has recovered: it reads "on", and the previous query failed.
   bool take_reading(Instant now, PowerState state, const Presence& partner, std::string failure);
+  // Call instead of take_reading() if the query has timed out, and the device has other settings to try.
+  void on_settings_changed() { tries_other_settings_ = true; }
   // Call when a power-off is sent. The time until the next "off" reading is the device's measured_off.
   void on_off_sent(Instant now);
   void on_off_returned(Instant now) { last_contact_ = now; }
@@ -42,6 +44,7 @@ class DeviceState {
   [[nodiscard]] const std::optional<Reading>& reading() const { return reading_; }
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
+  [[nodiscard]] bool tries_other_settings() const { return tries_other_settings_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
   // An "off" reading can be the late result of this node's own power-off.
   [[nodiscard]] bool just_switched_off(Instant now) const;
@@ -64,6 +67,7 @@ class DeviceState {
   Instant last_contact_;
   Duration recent_query_{};  // the time of a slow answer, halved by each later answer
   bool querying_ = false;
+  bool tries_other_settings_ = false;
   bool reserved_ = false;
   bool shared_ = false;
 };

@@ -104,7 +104,7 @@ void FenceDevice::take_reading(const ProcessResult& status) {
     const bool timed_out = status.end == ProcessResult::End::timed_out;
     uses_fallback_ = !uses_fallback_ && timed_out && type_of(config_).fallback(config_);
     query_wanted_ |= uses_fallback_;
-    if (uses_fallback_) return;
+    if (uses_fallback_) return state_.on_settings_changed();
   }
   context_.on_reading(state_.take_reading(context_.clock->now(), state, context_.partner(),
                                           state == PowerState::unknown ? failure_of(config_, status) : ""));

@@ -36,11 +36,31 @@ class BmcBeforeDisks : public testing::Test {
 };
 
 TEST_F(BmcBeforeDisks, ARetryWithAnotherCipherDoesNotDelayTheDisks) {
+  bmc_.on_settings_changed();
   bmc_.begin_reading(kStart + seconds(10), {});
   attempt_->tick(kStart + seconds(10));
   ASSERT_TRUE(attempt_->answer());
   EXPECT_EQ(attempt_->answer()->result, FenceResult::failed);
+
+  attempt_.emplace(kStart + seconds(11), round_, 0);
+  ASSERT_TRUE(attempt_->answer());
+  EXPECT_EQ(attempt_->answer()->result, FenceResult::failed);
   EXPECT_FALSE(produced<RunCall>());
+}
+
+TEST_F(BmcBeforeDisks, TheOtherCipherIsTriedInTheSameRoundIfTheDisksProveNothing) {
+  round_.spares_disks = true;
+  attempt_.emplace(kStart + seconds(5), round_, 0);
+  out_.clear();
+  bmc_.on_settings_changed();
+  attempt_->on_call_done(kStart + seconds(15), {});
+  EXPECT_FALSE(attempt_->answer());
+  EXPECT_TRUE(produced<RunCall>());
+
+  bmc_.take_reading(kStart + seconds(25), PowerState::unknown, {}, "timed out");
+  attempt_->on_call_done(kStart + seconds(25), {});
+  ASSERT_TRUE(attempt_->answer());
+  EXPECT_EQ(attempt_->answer()->result, FenceResult::failed);
 }
 
 TEST_F(BmcBeforeDisks, ALateAnswerServesAsTheFirstStatus) {
