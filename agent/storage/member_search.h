@@ -37,6 +37,9 @@ struct MemberSearch {
 
   // The program's output.
   [[nodiscard]] std::expected<std::string, std::string> ask(const std::vector<std::string>& words) const;
+  // The same for a program that reads every disk. It is not started while several earlier calls are stuck, because
+  // they cannot be killed, and would fill the memory.
+  [[nodiscard]] std::expected<std::string, std::string> ask_all_disks(const std::vector<std::string>& words) const;
   // Scans only disks and their partitions, so that a client's data on an exported volume is not taken for a member.
   [[nodiscard]] std::expected<std::vector<Signature>, std::string> scan() const;
 };

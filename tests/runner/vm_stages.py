@@ -80,7 +80,7 @@ def full_vm_stages() -> list[Stage]:
                   DRBD_LAYERS),
         vm("vm-year", "an administrator's jobs, from the first drill to a restore", "year --preset packages"),
         vm("vm-chaos-checks", "each check of the chaos runs finds a seeded fault", "chaos --prove"),
-        vm("vm-chaos-regressions", "rounds that have found faults", replay("regressions")),
+        vm("vm-chaos-regressions", "rounds that have found faults", replay("regressions"), replay("held-writes")),
         *(vm(f"vm-chaos-{seed}", "random faults and commands", f"chaos --seed {seed} --time 45m", kernel=kernel)
           for kernel, seeds in CHAOS_SEEDS.items() for seed in seeds),
         vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <cstdint>
+#include <iterator>
 #include <sstream>
 
 #include "agent/base/os/folders.h"
@@ -53,6 +55,28 @@ std::vector<ProcessEntry> living_processes() {
 bool group_exists(int group) {
   if (::kill(-group, 0) != 0 && errno == ESRCH) return false;
   return std::ranges::any_of(living_processes(), [group](const ProcessEntry& entry) { return entry.group == group; });
+}
+
+bool is_stuck(std::string_view stat, std::string_view program) {
+  constexpr std::size_t kFlagsAfterState = 5;
+  constexpr std::size_t kSignalsAfterState = 27;
+  constexpr std::uint64_t kExiting = 0x4;  // PF_EXITING
+  const std::string blocked = " (" + std::string(program) + ") D ";
+  const std::size_t at = stat.find(blocked);
+  if (at == std::string_view::npos) return false;
+  std::istringstream rest{std::string(stat.substr(at + blocked.size()))};
+  const std::vector<std::string> fields{std::istream_iterator<std::string>(rest), {}};
+  const auto has = [&fields](std::size_t field, std::uint64_t bit) {
+    return field < fields.size() && (parse_number<std::uint64_t>(fields[field]).value_or(0) & bit) != 0;
+  };
+  return has(kFlagsAfterState, kExiting) || has(kSignalsAfterState, 1U << (SIGKILL - 1));
+}
+
+std::size_t count_stuck_processes(std::string_view program) {
+  return static_cast<std::size_t>(std::ranges::count_if(names_in("/proc"), [program](const std::string& name) {
+    return parse_number<int>(name) &&
+           is_stuck(read_file("/proc/" + name + "/stat", kMaxStatBytes).value_or(""), program);
+  }));
 }
 
 bool wants_cpu(int pid) {

@@ -25,6 +25,10 @@ bool wants_cpu(int pid);
 // The same for any process of the group. A killed process that only waits for a CPU is not blocked in the kernel.
 bool group_wants_cpu(int group);
 
+// Whether /proc/PID/stat shows a process of `program` that was killed, but is blocked in the kernel.
+bool is_stuck(std::string_view stat, std::string_view program);
+std::size_t count_stuck_processes(std::string_view program);
+
 // Whether the process was started with `setting` ("NAME=value") in its environment.
 bool carries(int pid, std::string_view setting);
 

@@ -28,10 +28,11 @@ void take_thin_volumes(const std::string& output, ToolReports& reports) {
 
 // In lv_attr, the first letter is the volume's type, and the ninth is "p" if a disk of it is missing.
 bool lacks_plain_volume(const MemberSearch& search) {
-  return std::ranges::any_of(
-      rows_in(search.ask(lvm_report("lvs", "vg_name,lv_attr")).value_or(""), '|'), [&search](const auto& row) {
-        return row[0] == search.name && row[1].size() == 10 && row[1][8] == 'p' && row[1][0] == '-';
-      });
+  return std::ranges::any_of(rows_in(search.ask_all_disks(lvm_report("lvs", "vg_name,lv_attr")).value_or(""), '|'),
+                             [&search](const auto& row) {
+                               return row[0] == search.name && row[1].size() == 10 && row[1][8] == 'p' &&
+                                      row[1][0] == '-';
+                             });
 }
 
 class LvmLayer final : public StorageLayer {
@@ -40,7 +41,7 @@ class LvmLayer final : public StorageLayer {
 
   // A missing physical volume is listed as "[unknown]".
   Members members(const MemberSearch& search) const override {
-    const auto output = search.ask(lvm_report("pvs", "vg_name,pv_name,vg_uuid"));
+    const auto output = search.ask_all_disks(lvm_report("pvs", "vg_name,pv_name,vg_uuid"));
     if (!output) return {.gap = output.error()};
     Members found;
     std::size_t volumes = 0;
