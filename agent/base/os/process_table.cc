@@ -41,6 +41,10 @@ int living_group_of(const std::string& pid) {
   return task.state == 'Z' || task.state == 'X' ? 0 : task.group;
 }
 
+std::string control_group_of(const std::string& pid) {
+  return read_file("/proc/" + pid + "/cgroup", kMaxStatBytes).value_or("");
+}
+
 }  // namespace
 
 std::vector<ProcessEntry> living_processes() {
@@ -75,7 +79,8 @@ bool is_stuck(std::string_view stat, std::string_view program) {
 std::size_t count_stuck_processes(std::string_view program) {
   return static_cast<std::size_t>(std::ranges::count_if(names_in("/proc"), [program](const std::string& name) {
     return parse_number<int>(name) &&
-           is_stuck(read_file("/proc/" + name + "/stat", kMaxStatBytes).value_or(""), program);
+           is_stuck(read_file("/proc/" + name + "/stat", kMaxStatBytes).value_or(""), program) &&
+           control_group_of(name) == control_group_of("self");
   }));
 }
 

@@ -27,6 +27,7 @@ bool group_wants_cpu(int group);
 
 // Whether /proc/PID/stat shows a process of `program` that was killed, but is blocked in the kernel.
 bool is_stuck(std::string_view stat, std::string_view program);
+// Counts only this process's control group, because what others have left says nothing about its own calls.
 std::size_t count_stuck_processes(std::string_view program);
 
 // Whether the process was started with `setting` ("NAME=value") in its environment.
