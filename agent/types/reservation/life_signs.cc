@@ -26,11 +26,11 @@ bool raise_counter(ReservableDisk& disk, const DiskReservations& before, const K
   return false;
 }
 
-int give_sign_for(Disks& pool, const Keyring& keys) {
+int give_sign_for(RecordedPool& pool, const Keyring& keys) {
   int given = 0;
-  for (const auto& disk : pool) {
+  for (const auto& disk : pool.disks) {
     const auto disk_state = disk->read();
-    if (disk_state && partner_holds(*disk_state, keys)) return kReservePreempted;
+    if (disk_state && partner_holds(*disk_state, keys)) return pool.being_taken ? kReserveFailed : kReservePreempted;
     if (disk_state && disk_state->count(keys.own()) > 0 && raise_counter(*disk, *disk_state, keys) &&
         ++given == kDisksPerPool)
       break;
@@ -40,10 +40,10 @@ int give_sign_for(Disks& pool, const Keyring& keys) {
 
 }  // namespace
 
-ReserveAnswer give_sign(std::vector<Disks>& pools, const Keyring& keys) {
+ReserveAnswer give_sign(std::vector<RecordedPool>& pools, const Keyring& keys) {
   if (pools.empty()) return {kReserveNotHeld, ""};
   int code = kReserveDone;
-  for (Disks& pool : pools) code = std::max(code, give_sign_for(pool, keys));
+  for (RecordedPool& pool : pools) code = std::max(code, give_sign_for(pool, keys));
   return {code, ""};
 }
 

@@ -33,6 +33,7 @@ PoolReservations::PoolReservations(Hardware hardware, Subject subject, const std
     : hardware_(std::move(hardware)),
       subject_(std::move(subject)),
       held_(run_dir),
+      taking_(run_dir, "taking-disks"),
       kept_(run_dir, "kept-disks"),
       seen_(run_dir, "partner-disks"),
       keys_(keys),
@@ -72,19 +73,29 @@ ReserveAnswer PoolReservations::start(const std::string& title) {
   const bool late = found.disks.empty() && !subject_.followed.empty();
   if (late) found = await_disks(std::move(found));
   if (found.disks.empty()) return {kReserveFailed, "there is no disk to reserve: " + found.gap};
+  if (const auto written = rules_.preempt ? taking_.write(title, found.disks) : std::expected<void, std::string>();
+      !written)
+    return {kReserveFailed, written.error()};
+  // The partner may have taken the pool over during a wait.
+  const ReserveAnswer answer = record_and_take(title, found.disks, rules_.preempt && !late);
+  taking_.remove(title);
+  return {answer.code, both_sentences(answer.message, found.gap)};
+}
+
+ReserveAnswer PoolReservations::record_and_take(const std::string& title, const Names& names, bool preempt) {
   const bool was_held = !held_.devices_of(title).empty();
   const Names kept = kept_.devices_of(title);
   // Record the disks before touching any, so that they are known even if this start is killed half-way.
-  if (const auto written = held_.write(title, found.disks); !written) return {kReserveFailed, written.error()};
+  if (const auto written = held_.write(title, names); !written) return {kReserveFailed, written.error()};
   kept_.remove(title);
-  Disks disks = open(found.disks);
-  ReserveRules rules = rules_for(found.disks);
-  rules.preempt &= !late;  // the partner may have taken the pool over during the wait
-  const ReserveAnswer answer = start_reservation(disks, keys_, rules);
+  Disks disks = open(names);
+  ReserveRules rules = rules_for(names);
+  rules.preempt = preempt;
+  ReserveAnswer answer = start_reservation(disks, keys_, rules);
   // Restore the records, or the partner's key on disks that this node never held would look like a preemption.
   if (answer.untouched && rules_.preempt && !was_held && (kept.empty() || kept_.write(title, kept)))
     held_.remove(title);
-  return {answer.code, both_sentences(answer.message, found.gap)};
+  return answer;
 }
 
 ReserveAnswer PoolReservations::stop(const std::string& title) {
@@ -97,7 +108,9 @@ ReserveAnswer PoolReservations::stop(const std::string& title) {
   const StopAnswer stopped = (keeps ? keep_reservation : stop_reservation)(disks, keys_, rules_for(names));
   if (!keeps) kept_.remove(title);
   // Without --keep, hapaird knows the partner's state, so this node need not remember that it may have been preempted.
-  if (stopped.all_were_held || !rules_.keep) held_.remove(title);
+  // Nor was it preempted if its start was killed before it had the disks.
+  if (stopped.all_were_held || !rules_.keep || !taking_.devices_of(title).empty()) held_.remove(title);
+  taking_.remove(title);
   return stopped.answer;
 }
 
@@ -224,8 +237,11 @@ ReserveAnswer PoolReservations::fence_status() {
 ReserveAnswer PoolReservations::pulse() {
   const auto records = held_.all();
   if (!records) return {kReserveFailed, records.error()};
-  std::vector<Disks> pools;
-  for (const Names& names : *records) pools.push_back(open(names));
+  // This is read second, because a start writes it first.
+  const auto taking = taking_.all();
+  if (!taking) return {kReserveFailed, taking.error()};
+  std::vector<RecordedPool> pools;
+  for (const Names& names : *records) pools.push_back({open(names), std::ranges::count(*taking, names) > 0});
   return give_sign(pools, keys_);
 }
 

@@ -54,6 +54,7 @@ class PoolReservations {
   [[nodiscard]] ReserveRules rules_for(const Names& names) const;
   [[nodiscard]] Names own_disks(const std::string& title) const;
   [[nodiscard]] PoolDisks await_disks(PoolDisks found) const;
+  ReserveAnswer record_and_take(const std::string& title, const Names& names, bool preempt);
   std::string follow_changes(const std::string& title, Names held);
   // Splits the disks into this node's and the partner's. Reuses a complete search that is younger than `max_age`.
   std::expected<Sides, std::string> sides(Duration max_age);
@@ -63,8 +64,9 @@ class PoolReservations {
   Hardware hardware_;
   Subject subject_;
   HeldRecord held_;
-  HeldRecord kept_;  // the disks of stopped resources that are still reserved, as a fence
-  HeldRecord seen_;  // the disks that the last search found for each of the partner's pools
+  HeldRecord taking_;  // the disks of starts that may preempt, and have not ended
+  HeldRecord kept_;    // the disks of stopped resources that are still reserved, as a fence
+  HeldRecord seen_;    // the disks that the last search found for each of the partner's pools
   const Keyring& keys_;
   ReserveRules rules_;
 };

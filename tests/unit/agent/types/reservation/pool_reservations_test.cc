@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <functional>
 
 #include "tests/unit/agent/types/reservation/memory_disk.h"
 
@@ -20,7 +21,8 @@ class FollowedPool : public testing::Test {
     Keyring keys = test::keys_of(name);
     PoolDisks found{{"one", "two"}};
     std::set<std::string> silent{};
-    std::vector<PoolDisks> later{};  // what the search finds after each pause
+    std::vector<PoolDisks> later{};       // what the search finds after each pause
+    std::function<void()> before_open{};  // runs once
   };
 
   void TearDown() override { std::filesystem::remove_all(folder_); }
@@ -28,6 +30,7 @@ class FollowedPool : public testing::Test {
   PoolReservations on(Node& node, const ReserveRules& rules = {}) {
     std::filesystem::create_directories(folder_ / node.name);
     const auto open = [this, &node](const std::string& name) {
+      if (const auto action = std::exchange(node.before_open, nullptr)) action();
       auto disk = std::make_unique<test::DiskOfNode>(disks_[name], node.name);
       if (node.silent.contains(name)) disk->silent = {0};
       return disk;
@@ -110,6 +113,35 @@ TEST_F(FollowedPool, OnePreemptedDiskLosesThePool) {
   EXPECT_EQ(on(alpha_, {.preempt = false}).start(kTitle).code, kReserveFailed);
   EXPECT_EQ(on(alpha_).pulse().code, kReservePreempted);
   EXPECT_FALSE(disks_["two"].may_write("alpha"));
+}
+
+TEST_F(FollowedPool, ASignDuringATakeoverReportsNoPreemption) {
+  on(beta_).start(kTitle);
+  int during_start = kReserveDone;
+  alpha_.before_open = [&] { during_start = on(alpha_).pulse().code; };
+  ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveDone);
+  EXPECT_EQ(during_start, kReserveFailed);
+  EXPECT_EQ(on(alpha_).pulse().code, kReserveDone);
+  on(beta_).start(kTitle);
+  EXPECT_EQ(on(alpha_).pulse().code, kReservePreempted);
+}
+
+TEST_F(FollowedPool, AKilledStartIsNotTakenForAPreemption) {
+  on(beta_).start(kTitle);
+  const std::filesystem::path at_kill = folder_ / "at-kill";
+  alpha_.before_open = [&] {
+    std::filesystem::copy(folder_ / "alpha", at_kill, std::filesystem::copy_options::recursive);
+    alpha_.silent = {"one", "two"};
+  };
+  on(alpha_).start(kTitle);
+  std::filesystem::remove_all(folder_ / "alpha");
+  std::filesystem::rename(at_kill, folder_ / "alpha");
+  alpha_.silent = {};
+  EXPECT_EQ(on(alpha_).pulse().code, kReserveFailed);
+  EXPECT_EQ(on(alpha_, {.keep = true}).stop(kTitle).code, kReserveDone);
+  EXPECT_EQ(on(alpha_).pulse().code, kReserveNotHeld);
+  EXPECT_EQ(on(alpha_).fence().code, kReserveDone);
+  EXPECT_FALSE(disks_["one"].may_write("beta"));
 }
 
 TEST_F(FollowedPool, AStartThatReachedNoDiskIsNotTakenForAPreemption) {
