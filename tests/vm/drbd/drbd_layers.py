@@ -9,6 +9,9 @@ from vm.labs.stack_lab import DISK_BYTES
 from vm.labs.stack_pair import Pool
 
 GROWTH_BYTES = 96 << 20
+EXTRA_AGENT = "OCF_RESKEY_pool=extra /usr/lib/ocf/resource.d/hapair/ZFS"
+SEARCH = "hapair-reserve probe lvm:office"
+WAITS = "lvm waits for a disk"
 REPLICATED = (Pool("office", "beta", "smb", "drbd", "10.9.1.108", layer="lvm"),
               Pool("tank", "alpha", "nfs", "drbd", "10.9.1.105", layer="zfs"))
 
@@ -30,7 +33,7 @@ class LayersLab(FailureLab):
 class LayersCases(DrbdCases):
     lab_class = LayersLab
     faults = ("grow", "move", "power-off", "mains")
-    procedures = ("lvm-filter", "held-shutdown")
+    procedures = ("lvm-filter", "held-scans", "held-shutdown")
 
     def __init__(self, lab):
         self.shared = Pool("homes", "alpha", "nfs", "disk", "10.9.1.102", disk=lab.shared_disk)
@@ -85,11 +88,33 @@ class LayersCases(DrbdCases):
         victim.fault("mains-return")
         victim.wait_multi_user()
 
-    def held_shutdown(self):
+    def hold_writes(self):
         alpha, beta = self.lab.servers
         alpha.fault("mains-loss")
         beta.must("(dd if=/dev/zero of=/srv/office/held bs=4k count=1 conv=fsync >/dev/null 2>&1 &)")
         wait("DRBD holds the writes", lambda: beta.replication(self.pool_of(beta)).get("writes_held"))
+
+    def held_scans(self):
+        """Programs that read every disk, while one of the disks is held."""
+        alpha, beta = self.lab.servers
+        beta.must("mkdir /run/private && mount --make-private -t tmpfs none /run/private && truncate -s 64M /run/extra "
+                  "&& zpool create -m /run/private/extra extra $(losetup -f --show /run/extra) && zpool export extra",
+                  LONG_S)
+        self.hold_writes()
+        beta.must(f"{EXTRA_AGENT} start && mountpoint /run/private/extra && {EXTRA_AGENT} stop", LONG_S)
+        beta.must("for i in 1 2 3 4 5 6 7 8; do (timeout -s KILL 30 lvm pvs --nohints --nolocking >/dev/null 2>&1 &); "
+                  "done; sleep 35", LONG_S)
+        expect(WAITS in beta.run(SEARCH, LONG_S)[1], "eight stuck calls of LVM prevent a ninth")
+        expect(WAITS not in beta.run(f"systemd-run --scope {SEARCH}", LONG_S)[1],
+               "those of another control group do not")
+        alpha.fault("mains-return")
+        alpha.wait_multi_user()
+        for server in self.lab.servers:
+            wait(f"{server.node} is healthy", lambda: server.run("hapair health", LONG_S)[0] == 0)
+
+    def held_shutdown(self):
+        beta = self.lab.beta
+        self.hold_writes()
         boots = self.lab.power[beta].boots
         beta.send("systemctl reboot")
         wait("the shutdown ends", lambda: self.lab.power[beta].boots > boots, 2 * LONG_S)
