@@ -18,6 +18,7 @@ namespace {
 constexpr Duration kVetoRetry = std::chrono::seconds(10);
 // After an outage, wait this long for the partner's new status, which may show that it is in standby too.
 constexpr Duration kFreshStatus = std::chrono::milliseconds(200);
+constexpr int kMostDoublings = 12;
 
 bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
 
@@ -172,6 +173,8 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
     entry.rolled_back = true;
     entry.giveback_from = now + view_.config.pools[pool].limits.failure_timeout;
   }
+  if (std::exchange(entry.giving_back, row.event == PoolEvent::giveback_due) && row.guard == Guard::taker_is_deaf)
+    discount_aborted_giveback(pool);
   if (row.to == PoolState::acquiring) count_failed_giveback(now, pool, row);
   entry.vetoes.clear();
   entry.retry_at.reset();
@@ -179,7 +182,6 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
 }
 
 void PlannedMoves::count_failed_giveback(Instant now, PoolIndex pool, const Transition& row) {
-  constexpr int kMostDoublings = 12;
   Entry& entry = entries_[pool];
   const PartnerPool* theirs = view_.partner.pool(pool);
   const bool failure =
@@ -190,6 +192,14 @@ void PlannedMoves::count_failed_giveback(Instant now, PoolIndex pool, const Tran
   } else if (failure && std::exchange(entry.last_failed, entry.givebacks.back()) != entry.givebacks.back()) {
     entry.failed_givebacks = std::min(entry.failed_givebacks + 1, kMostDoublings);
   }
+}
+
+// The pool never left, so this says nothing about how it runs at home. Its clients did pause, so the next try is later.
+void PlannedMoves::discount_aborted_giveback(PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  if (entry.givebacks.empty() || view_.config.policy.giveback_limit == 0) return;
+  entry.givebacks.pop_back();
+  entry.failed_givebacks = std::min(entry.failed_givebacks + 1, kMostDoublings);
 }
 
 void PlannedMoves::forget_failed_moves(PoolIndex pool) {

@@ -69,6 +69,7 @@ class PlannedMoves {
     Instant giveback_from;        // no giveback before this time, after a failed move
     Instant network_move_from;
     bool giveback_refused = false;
+    bool giving_back = false;        // the last transition began an automatic giveback
     std::vector<Instant> givebacks;  // the times of recent automatic givebacks
     Instant last_failed;             // the giveback that was counted last
     int failed_givebacks = 0;        // consecutive failures; each doubles the wait
@@ -76,6 +77,7 @@ class PlannedMoves {
 
   void take_veto(Instant now, const VetoDone& done, const Move& move);
   void count_failed_giveback(Instant now, PoolIndex pool, const Transition& row);
+  void discount_aborted_giveback(PoolIndex pool);
   [[nodiscard]] std::optional<Instant> home_safe_at(PoolIndex pool, Instant stable_since) const;
   [[nodiscard]] bool can_offer(PoolIndex pool) const;
   [[nodiscard]] bool can_fail_over(PoolIndex pool) const;
