@@ -5,7 +5,6 @@ from contextlib import suppress
 
 from driver import LONG_S, MachineError, wait
 from vm.failures.failure_array import ALUA_ACTIVE, ALUA_TRANSITIONING, CONFIGFS
-from vm.stacks.spoiler_cases import listener
 
 
 class Action:
@@ -246,8 +245,9 @@ class Spoil(Defect):
         if file := self.files.get(self.pool.service):
             self.server.must(f"mv {file} {file}.away; sync")
         else:
-            self.server.must("systemd-run --collect --unit spoil "
-                             + listener("s.listen(); ", self.ports[self.pool.service]))
+            # create_server sets SO_REUSEADDR, because the service's closed connections may still have the port.
+            self.server.must("systemd-run --collect --unit spoil python3 -c \"import socket, time; "
+                             f"s = socket.create_server(('', {self.ports[self.pool.service]})); time.sleep(9000)\"")
             listens = f"ss -Hltnp sport = {self.ports[self.pool.service]} | grep -q python"
             wait("the port is taken", lambda: self.server.run(listens)[0] == 0, 60)
 
@@ -263,8 +263,6 @@ class FailedStart(Spoil):
         def failures():
             return sum(event["kind"] in ("resource-failed", "resource-unusable") for event in self.server.events())
         self.server.must(f"hapair pool stop {self.pool.name} --wait", LONG_S)
-        if self.pool.service in self.ports:  # the port's old connections would keep the listener from binding
-            self.server.must(f"ss -K sport = {self.ports[self.pool.service]}")
         before = failures()
         super().begin()
         self.server.run(f"hapair pool start {self.pool.name}", LONG_S)
