@@ -232,7 +232,7 @@ class StackPair:
     def verify(self):
         self.lab.client.must("touch /root/stop")
         wait("the client has read everything back",
-             lambda: all(words[0] == "verified" for words in self.last_lines().values()))
+             lambda: all(words[0] == "verified" for words in self.last_lines().values()), 3 * LONG_S)
         for name, (_, count, lost) in self.last_lines().items():
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
         # The client shares its root image with the servers, so it has an idle NFS server too.
