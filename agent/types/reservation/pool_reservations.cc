@@ -125,6 +125,7 @@ ReserveAnswer PoolReservations::monitor(const std::string& title) {
   };
   ReserveAnswer answer = inspect_disk();
   const bool holds = answer.code == kReserveDone || answer.code == kReserveDegraded;
+  if (holds) taking_.remove(title);  // the start may have been killed after it had taken the disks
   if (!holds || subject_.followed.empty() || !rules_.register_paths ||
       held_.age_of(title) < std::min(kSearchInterval, hardware_.since_new_disk))
     return answer;

@@ -144,6 +144,17 @@ TEST_F(FollowedPool, AKilledStartIsNotTakenForAPreemption) {
   EXPECT_FALSE(disks_["one"].may_write("beta"));
 }
 
+TEST_F(FollowedPool, AStartThatWasKilledWithTheDisksHidesNoLaterPreemption) {
+  ASSERT_EQ(on(alpha_).start(kTitle).code, kReserveDone);
+  ASSERT_TRUE(HeldRecord(folder_ / "alpha", "taking-disks").write(kTitle, alpha_.found.disks));
+  ASSERT_EQ(on(alpha_).monitor(kTitle).code, kReserveDone);
+  on(beta_).start(kTitle);
+  EXPECT_EQ(on(alpha_).pulse().code, kReservePreempted);
+  on(alpha_, {.keep = true}).stop(kTitle);
+  EXPECT_EQ(on(alpha_).fence().code, kReserveFailed);
+  EXPECT_FALSE(disks_["one"].may_write("alpha"));
+}
+
 TEST_F(FollowedPool, AStartThatReachedNoDiskIsNotTakenForAPreemption) {
   on(beta_).start(kTitle);
   alpha_.silent = {"one", "two"};
