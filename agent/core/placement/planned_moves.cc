@@ -22,6 +22,17 @@ constexpr int kMostDoublings = 12;
 
 bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
 
+// The states of a move that the partner has not taken up yet.
+bool awaits_taker(PoolState state) {
+  return state == PoolState::stopping || state == PoolState::failed || state == PoolState::releasing ||
+         state == PoolState::released || state == PoolState::asking;
+}
+
+// Whether a move ends here, without the partner having held the pool.
+bool keeps_pool(const Transition& row) {
+  return row.to == PoolState::probing || (row.to == PoolState::acquiring && row.event == PoolEvent::partner_answered);
+}
+
 }  // namespace
 
 bool PlannedMoves::vet(PoolIndex pool, const Move& move) {
@@ -173,9 +184,12 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
     entry.rolled_back = true;
     entry.giveback_from = now + view_.config.pools[pool].limits.failure_timeout;
   }
-  if (std::exchange(entry.giving_back, row.event == PoolEvent::giveback_due) && row.guard == Guard::taker_is_deaf)
+  if (entry.giving_back && keeps_pool(row)) {
     discount_aborted_giveback(pool);
-  if (row.to == PoolState::acquiring) count_failed_giveback(now, pool, row);
+  } else if (row.to == PoolState::acquiring) {
+    count_failed_giveback(now, pool, row);
+  }
+  entry.giving_back = row.event == PoolEvent::giveback_due || (entry.giving_back && awaits_taker(row.to));
   entry.vetoes.clear();
   entry.retry_at.reset();
   entry.request_vetoed = false;

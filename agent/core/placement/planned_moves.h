@@ -69,7 +69,7 @@ class PlannedMoves {
     Instant giveback_from;        // no giveback before this time, after a failed move
     Instant network_move_from;
     bool giveback_refused = false;
-    bool giving_back = false;        // the last transition began an automatic giveback
+    bool giving_back = false;        // an automatic giveback has begun, and the partner has not taken the pool
     std::vector<Instant> givebacks;  // the times of recent automatic givebacks
     Instant last_failed;             // the giveback that was counted last
     int failed_givebacks = 0;        // consecutive failures; each doubles the wait
