@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -71,6 +72,22 @@ class Agents(Local):
         pair.wait("the failure is logged", lambda: pair.events("alpha", "resource-failed"))
         decision = pair.events("alpha", "resource-failed")[0]["decision"]
         self.assertIn("mount: bad superblock", " ".join(pair.hapair("alpha", "why", str(decision)).stdout.split()))
+
+    def test_why_leaves_an_earlier_move_out_of_a_failed_giveback(self):
+        pair = self.make([scripted("one")])
+        pair.start()
+        pair.wait_served("alpha")
+        name = pair.pool("alpha")["name"]
+        pair.wait("the pool is handed over", lambda: pair.hapair("alpha", "giveback", name).returncode == 0)
+        pair.wait_served("beta")
+        pair.set_hook("beta", '[ "$1" != stop ] || exit 1')
+        time.sleep(1)  # why also shows what the partner did just before a decision
+        pair.wait("the giveback begins", lambda: pair.hapair("beta", "giveback", name).returncode == 0)
+        pair.wait("alpha sees the failed stop", lambda: pair.events("alpha", "partner-stop-failed"))
+        decision = pair.events("beta", "resource-failed")[0]["decision"]
+        story = pair.hapair("beta", "why", str(decision)).stdout
+        self.assertIn("resource-failed", story)
+        self.assertNotIn("alpha: resource-stopped", story)
 
     def test_daemons_that_were_both_stopped_and_emptied_serve_again(self):
         pair = self.make([scripted("one")])

@@ -51,7 +51,10 @@ void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
   const PoolState state = view_.partner.pool(pool)->state;
   if (state == PoolState::stopping || state == PoolState::releasing) return;
   const bool failed = state == PoolState::failed;
-  if (failed && !failure_logged_[pool]) out_.log(now, pool, view_.pools[pool].decision(), msg::PartnerStopFailed{});
+  // At rest, the pool's last decision is an old one that has nothing to do with this stop.
+  const PoolMachine& machine = view_.pools[pool];
+  if (failed && !failure_logged_[pool])
+    out_.log(now, pool, machine.in(PoolState::elsewhere) ? 0 : machine.decision(), msg::PartnerStopFailed{});
   failure_logged_[pool] = failed;
 }
 
