@@ -252,6 +252,7 @@ void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, 
     pool.set_failure(report.failure);
     if (report.retry_due) pool.set_retry_due_ns(ns_of(*report.retry_due));
     pool.set_network_problem(report.network_problem);
+    pool.set_giveback_limit_reached(report.giveback_limit_reached);
     if (report.giveback_due) pool.set_giveback_due_ns(ns_of(*report.giveback_due));
     pool.set_leased(report.leased);
     if (report.lease_over) pool.set_lease_over_ns(ns_of(*report.lease_over));

@@ -170,6 +170,12 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
   } else if (pool.failed_here() && std::ranges::none_of(gaps, &ReadinessGap::blocks)) {
     found.failed(with_detail("it failed there recently", failure_cause(pool)));
   }
+  if (pool.giveback_limit_reached()) {
+    extras.warn(
+        Effect::none,
+        {"giveback", node, fmt::format("{} stays on {}: giveback.limit is used up", pool.name(), node),
+         run_on(node, "hapair giveback " + pool.name(), "repair what fails on " + status.partner()), pool.name()});
+  }
   if (!pool.network_problem().empty()) found.unreachable(pool.network_problem());
   if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)
     found.in_use(pool.storage_holder());

@@ -116,7 +116,7 @@ bool Reconciler::follow_timeout(Instant now, PoolIndex pool) {
   }
   // A partner that reports a failure has said why it does not take the pool, and will say when that has ended.
   const PartnerPool* theirs = view_.partner.pool(pool);
-  if (released && (theirs == nullptr || !theirs->failed_there)) moves_.refuse_giveback(pool);
+  if (released && (theirs == nullptr || !theirs->failed_there)) moves_.on_release_not_taken(now, pool);
   if (driver_.fire(now, pool, PoolEvent::bound_passed)) return true;
   if (released) out_.log(now, pool, machine.decision(), msg::ReleaseNotTaken{});
   return false;

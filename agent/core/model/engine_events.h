@@ -505,6 +505,7 @@ struct PoolReport {
   std::optional<Instant> retry_due;  // when this node may try a pool again that failed here
   std::string network_problem;
   std::optional<Instant> giveback_due;
+  bool giveback_limit_reached = false;
   bool leased = false;                // it runs here under a lease
   std::optional<Instant> lease_over;  // when it expires without a renewal
   bool armed = false;                 // this node may take over when the partner's lease expires

@@ -202,6 +202,8 @@ constexpr auto kTransitions = std::to_array<Transition>({
      "stopped but still owned by this node; waiting for a lease or the partner's agreement"},
     {S::stopping, E::all_stopped, G::taker_is_deaf, S::probing,
      "stopped for the partner, which is now unreachable; this node keeps it"},
+    {S::stopping, E::all_stopped, G::taker_in_standby, S::probing,
+     "stopped for the partner, which is now in standby; this node keeps it"},
     {S::stopping, E::all_stopped, G::was_stray, S::unsettled,
      "stopped; the owner is unknown until the partner reports"},
     {S::stopping, E::all_stopped, G::retries_here, S::probing,
@@ -693,6 +695,8 @@ std::string_view text_of(Guard guard) {
       return "this node's again";
     case G::taker_is_deaf:
       return "the partner is not heard";
+    case G::taker_in_standby:
+      return "the partner is in standby";
     case G::clusters_held:
       return "held here, and the cluster decides";
     case G::cluster_decides:

@@ -101,6 +101,7 @@ enum class Guard : std::uint8_t {
   lease_awaited,     // it is stopped, and starts when there is a lease
   lease_may_return,  // its lease expired, but no claim is known, so it is still this node's
   give_back_home,    // the partner did not take the offer, so this node may serve it again
+  taker_in_standby,  // it was stopped for the partner, which would no longer take it
   taker_is_deaf,     // it was stopped for the partner, but the nodes cannot hear each other
   clusters_held,     // held_here, and Pacemaker places the pools
   cluster_decides,   // Pacemaker places the pools

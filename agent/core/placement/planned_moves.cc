@@ -30,7 +30,8 @@ bool awaits_taker(PoolState state) {
 
 // Whether a move ends here, without the partner having held the pool.
 bool keeps_pool(const Transition& row) {
-  return row.to == PoolState::probing || (row.to == PoolState::acquiring && row.event == PoolEvent::partner_answered);
+  return row.to == PoolState::probing || row.event == PoolEvent::operator_stop || row.guard == Guard::was_stopped ||
+         (row.to == PoolState::acquiring && row.event == PoolEvent::partner_answered);
 }
 
 }  // namespace
@@ -107,7 +108,7 @@ std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
   // Stop automatic givebacks of a pool that keeps coming back to this node.
   if (const auto given = static_cast<int>(entry.givebacks.size());
       policy.giveback_limit != 0 && given >= policy.giveback_limit) {
-    entry.giveback_refused = true;
+    entry.limit_reached = true;
     out_.log(now, pool, 0, msg::GivebackLimitReached{given, policy.giveback_window});
     return std::nullopt;
   }
@@ -184,6 +185,7 @@ void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& 
     entry.rolled_back = true;
     entry.giveback_from = now + view_.config.pools[pool].limits.failure_timeout;
   }
+  if (row.to == PoolState::elsewhere) allow_giveback(pool);
   if (entry.giving_back && keeps_pool(row)) {
     discount_aborted_giveback(pool);
   } else if (row.to == PoolState::acquiring) {
@@ -216,9 +218,27 @@ void PlannedMoves::discount_aborted_giveback(PoolIndex pool) {
   entry.failed_givebacks = std::min(entry.failed_givebacks + 1, kMostDoublings);
 }
 
+void PlannedMoves::on_release_not_taken(Instant now, PoolIndex pool) {
+  entries_[pool].untaken_until = now + view_.config.pools[pool].limits.failure_timeout;
+}
+
+void PlannedMoves::allow_giveback(PoolIndex pool) {
+  entries_[pool].limit_reached = false;
+  entries_[pool].untaken_until = Instant();
+}
+
+bool PlannedMoves::belongs_on_partner(PoolIndex pool) const {
+  return !view_.inhibitions.prefers_here(pool) && view_.config.policy.automatic_giveback &&
+         !view_.inhibitions.blocks_giveback();
+}
+
+bool PlannedMoves::kept_by_limit(PoolIndex pool) const {
+  return entries_[pool].limit_reached && view_.pools[pool].in(PoolState::serving) && belongs_on_partner(pool);
+}
+
 void PlannedMoves::forget_failed_moves(PoolIndex pool) {
+  allow_giveback(pool);
   Entry& entry = entries_[pool];
-  entry.giveback_refused = false;
   entry.giveback_from = entry.network_move_from = Instant();
   entry.givebacks.clear();
   entry.failed_givebacks = 0;
@@ -229,11 +249,10 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   const Entry& entry = entries_[pool];
   if (!machine.in(PoolState::serving)) return std::nullopt;
   const bool standby = view_.inhibitions.in_standby();
-  const bool goes_home = !view_.inhibitions.prefers_here(pool) && view_.config.policy.automatic_giveback &&
-                         !view_.inhibitions.blocks_giveback();
+  const bool goes_home = belongs_on_partner(pool) && !entry.limit_reached;
   if (!(standby || goes_home) || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() ||
-      fence_.in_flight() || entry.giveback_refused || view_.partner.verdict() != heartbeat::Verdict::alive ||
-      !view_.partner.ready() || view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
+      fence_.in_flight() || view_.partner.verdict() != heartbeat::Verdict::alive || !view_.partner.ready() ||
+      view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *view_.partner.pool(pool); theirs.failed_there ||
@@ -246,7 +265,7 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   const std::optional<Instant> due = standby ? std::max(stable_since, view_.partner.assessment().since + kFreshStatus)
                                              : home_safe_at(pool, stable_since);
   if (!due) return std::nullopt;
-  return std::max({*due, entry.retry_at.value_or(*due), entry.giveback_from});
+  return std::max({*due, entry.retry_at.value_or(*due), entry.giveback_from, entry.untaken_until});
 }
 
 // When giveback is safe: if the home node fails again, this node must be able to take the pool back.

@@ -43,9 +43,9 @@ class PlannedMoves {
   // Moves or offers a pool whose only current copy is the partner's.
   std::optional<Trigger> due_copy_move(Instant now, PoolIndex pool);
   void on_transition(Instant now, PoolIndex pool, const Transition& row);
-  // Blocks automatic giveback of the pool until it is allowed again.
-  void refuse_giveback(PoolIndex pool) { entries_[pool].giveback_refused = true; }
-  void allow_giveback(PoolIndex pool) { entries_[pool].giveback_refused = false; }
+  void on_release_not_taken(Instant now, PoolIndex pool);
+  // Ends the pause after a release that was not taken, and has the limit checked again.
+  void allow_giveback(PoolIndex pool);
   void forget_failed_moves(PoolIndex pool);
 
   [[nodiscard]] std::optional<Instant> giveback_at(PoolIndex pool) const;
@@ -53,6 +53,8 @@ class PlannedMoves {
   [[nodiscard]] std::optional<Instant> copy_move_at(PoolIndex pool) const;
   // Why an operator cannot give the pool back.
   [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool, bool ignore_vetoes) const;
+  // True if giveback.limit keeps the pool from going home automatically.
+  [[nodiscard]] bool kept_by_limit(PoolIndex pool) const;
   [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }
   [[nodiscard]] bool vetoed(PoolIndex pool) const { return !entries_[pool].vetoes.empty(); }
   [[nodiscard]] bool request_vetoed(PoolIndex pool) const {
@@ -68,7 +70,8 @@ class PlannedMoves {
     bool rolled_back = false;     // also refused, because the pool failed to stop
     Instant giveback_from;        // no giveback before this time, after a failed move
     Instant network_move_from;
-    bool giveback_refused = false;
+    Instant untaken_until;  // no giveback before this time either, unless the verdict changes
+    bool limit_reached = false;
     bool giving_back = false;        // an automatic giveback has begun, and the partner has not taken the pool
     std::vector<Instant> givebacks;  // the times of recent automatic givebacks
     Instant last_failed;             // the giveback that was counted last
@@ -79,6 +82,7 @@ class PlannedMoves {
   void count_failed_giveback(Instant now, PoolIndex pool, const Transition& row);
   void discount_aborted_giveback(PoolIndex pool);
   [[nodiscard]] std::optional<Instant> home_safe_at(PoolIndex pool, Instant stable_since) const;
+  [[nodiscard]] bool belongs_on_partner(PoolIndex pool) const;
   [[nodiscard]] bool can_offer(PoolIndex pool) const;
   [[nodiscard]] bool can_fail_over(PoolIndex pool) const;
   bool still_wanted(Instant now, PoolIndex pool, const Move& move);

@@ -176,6 +176,9 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::taker_is_deaf:
       // Ignore whether the partner is ready. An unready partner that keeps asking would cause repeated stops.
       return is_planned(stop_cause_) && held_here && may_take && !facts.partner_responds && !facts.lease_claimed;
+    case Guard::taker_in_standby:
+      return (stop_cause_ == StopCause::giveback || stop_cause_ == StopCause::network) && held_here && may_take &&
+             !by_cluster && facts.partner_in_standby && !facts.lease_claimed;
     case Guard::clusters_held:
       return by_cluster && held_here;
     case Guard::cluster_decides:
@@ -208,7 +211,8 @@ void PoolMachine::change_state(Instant now, const Transition& row, const PoolFac
   if (may_run()) storage_.cancel();
   held_back_ = awaits_lease_ = awaits_retry_ = starts_hurried_ = false;
   // The pool was served just before the aborted move, so restart it even during maintenance.
-  start_wanted_ = row.guard == Guard::taker_is_deaf || row.event == PoolEvent::roll_back;
+  start_wanted_ =
+      row.guard == Guard::taker_is_deaf || row.guard == Guard::taker_in_standby || row.event == PoolEvent::roll_back;
   skips_probe_ = row.guard == Guard::lease_may_return;
   if (row.to == PoolState::failed) ++failed_stops_;
   if (row.to != PoolState::failed && row.to != PoolState::stopping && row.to != PoolState::releasing) failed_stops_ = 0;

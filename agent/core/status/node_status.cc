@@ -202,6 +202,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
                            : std::nullopt,
           .network_problem = view.network.problem(index),
           .giveback_due = view.moves.vetoed(index) ? std::nullopt : view.moves.giveback_at(index),
+          .giveback_limit_reached = view.moves.kept_by_limit(index),
           .leased = view.store.leased(index) || under_node_lease,
           .lease_over = under_node_lease ? view.node_lease.end_of(index) : view.leases.end_of(index),
           .armed = view.partner_leases.expiry_possible(index) && !pool.held_here(),

@@ -64,6 +64,11 @@ TEST_F(PairHealth, NeedsAFenceOrALease) {
   EXPECT_EQ(answer(), "ok");
 }
 
+TEST_F(PairHealth, WarnsWhenTheGivebackLimitKeepsAPoolAway) {
+  pool().set_giveback_limit_reached(true);
+  EXPECT_EQ(answer(), "warning giveback");
+}
+
 TEST_F(PairHealth, NeedsAWritableStateDisk) {
   faults_.node = NodeFaults::kStateDiskFull;
   EXPECT_EQ(answer(), "warning state-disk");

@@ -15,8 +15,10 @@ class Moving : public LeaseRig<MailboxSource> {
 
 TEST_F(Moving, AutomaticGivebacksStopAtTheLimit) {
   for (int i = 0; i < config_.policy.giveback_limit; ++i) EXPECT_TRUE(moves_.due_giveback(now_, 0));
+  EXPECT_FALSE(moves_.kept_by_limit(0));
   EXPECT_FALSE(moves_.due_giveback(now_, 0));
   EXPECT_THAT(kinds(), ElementsAre("giveback-limit"));
+  EXPECT_TRUE(moves_.kept_by_limit(0));
 }
 
 TEST_F(Moving, NothingMovesWhileAPowerOffIsInFlight) {
