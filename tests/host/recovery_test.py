@@ -87,7 +87,7 @@ class Agents(Local):
         decision = pair.events("beta", "resource-failed")[0]["decision"]
         story = pair.hapair("beta", "why", str(decision)).stdout
         self.assertIn("resource-failed", story)
-        self.assertNotIn("alpha: resource-stopped", story)
+        self.assertNotIn("resource-stopped", story)
 
     def test_daemons_that_were_both_stopped_and_emptied_serve_again(self):
         pair = self.make([scripted("one")])
