@@ -22,7 +22,7 @@ constexpr int kMostDoublings = 12;
 
 bool is_automatic(PoolEvent move) { return move == PoolEvent::giveback_due || move == PoolEvent::standby; }
 
-// The states of a move that the partner has not taken up yet.
+// The states of a move before the partner has acquired the pool.
 bool awaits_taker(PoolState state) {
   return state == PoolState::stopping || state == PoolState::failed || state == PoolState::releasing ||
          state == PoolState::released || state == PoolState::asking;
