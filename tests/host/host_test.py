@@ -388,6 +388,13 @@ class Cleanup(unittest.TestCase):
         owner.wait()
         wait_until(lambda: not self.left(), "the caretaker has cleared everything away")
 
+    def test_happens_when_the_whole_process_tree_is_terminated(self):
+        owner, caretaker = self.start_owner()
+        os.kill(caretaker, signal.SIGTERM)
+        owner.terminate()
+        owner.wait()
+        wait_until(lambda: not self.left(), "the caretaker has removed everything")
+
     def test_is_made_up_for_by_the_next_run_when_the_caretaker_was_killed_too(self):
         owner, caretaker = self.start_owner()
         os.kill(caretaker, signal.SIGKILL)

@@ -94,7 +94,7 @@ class Brake:
     free. It goes with whoever began it, be that killed."""
 
     BLKIO = "/sys/fs/cgroup/blkio"
-    RELEASE = 'cat; until rmdir "$0"; do sleep 0.1; done 2>/dev/null'
+    RELEASE = 'trap "" TERM; cat; until rmdir "$0"; do sleep 0.1; done 2>/dev/null'
 
     def __init__(self, name, device, pids, a_second):
         self.folder = f"{self.BLKIO}/{name}"

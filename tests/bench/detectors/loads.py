@@ -22,7 +22,7 @@ with tempfile.TemporaryFile(dir=".") as file:
 """
 ALLOWED = 256 << 20
 # Waits for the end of its input: then the load is over, or whoever began it is gone, be it killed. $1: folder, $2: cgroup, if any.
-CLEAN = 'cat; until rm -rf "$1" && { [ -z "$2" ] || rmdir "$2"; }; do sleep 0.1; done 2>/dev/null'
+CLEAN = 'trap "" TERM; cat; until rm -rf "$1" && { [ -z "$2" ] || rmdir "$2"; }; do sleep 0.1; done 2>/dev/null'
 
 
 class Idle:
