@@ -24,12 +24,11 @@ class Mixed(unittest.TestCase):
     old_programs = ["ccmd", "hapaird"]
     release = "e7fd02a"
 
-    def start(self, agent, change=lambda node, configuration: None, prepare=lambda programs: None):
-        self.pair = NamespacePair(BUILD_FOLDER, agent, change)
+    def start(self, agent, change=lambda node, configuration: None, **shape):
+        self.pair = NamespacePair(BUILD_FOLDER, agent, change, **shape)
         self.addCleanup(self.pair.close)
         self.alpha, self.beta = self.pair.nodes
-        programs = Path(self.pair.world.layout.programs)
-        self.pair.start(lambda: (self.install_release(programs), prepare(programs)))
+        self.pair.start(lambda: self.install_release(Path(self.pair.world.layout.programs)))
         for node in (self.alpha,) if self.release == Mixed.release else self.pair.nodes:
             self.pair.wait(f"the device of {node.node} is ok", lambda: [
                 device["health"] for device in node.ask("status").get("fence_health", [])] == ["ok"])
@@ -108,14 +107,7 @@ class SecondRelease(ThirdRelease):
         def replicates(_node, configuration):
             configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
                 {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
-
-        def add_agents(programs):
-            agents = programs / "ocf/resource.d"
-            shutil.copytree(ROOT / "resource-agents", agents / "hapair")
-            (agents / "heartbeat").symlink_to("/usr/lib/ocf/resource.d/heartbeat")
-            (agents.parent / "lib").symlink_to("/usr/lib/ocf/lib")
-            script(programs / "hapaird", 'OCF_ROOT=/usr/local/sbin/ocf exec "$0.$(cat /etc/hostname)" "$@"')
-        self.start("ipmi", replicates, add_agents)
+        self.start("ipmi", replicates, own_agents=True)
         self.pair.wait("health names the release", lambda: "upgrade beta" in self.alpha.run("hapair health")[1])
         self.alpha.fault("power-off")
         self.pair.wait_served(POOLS[0].name, "beta")
