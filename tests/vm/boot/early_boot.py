@@ -32,6 +32,16 @@ ExecStart=/bin/sleep infinity
 [Install]
 WantedBy=multi-user.target
 """
+# A hook for both kinds of initramfs. Without it, the root is mounted two seconds after ccmd starts. A connection can
+# take longer: the kernel repeats a request after 4 s if the reply names a queue pair that it knows from the last boot.
+HOLD_ROOT = """#!/bin/sh
+if [ "$1" != prereqs ]; then
+  waited=0
+  until case "$(dmesg)" in *"session with"*) ;; *) [ $((waited += 1)) -gt 30 ] ;; esac; do sleep 1; done
+  echo "lab: the root has waited $waited s for a session" >/dev/kmsg
+  sleep 1
+fi
+"""
 
 
 class EarlyBootLab(Lab):
@@ -263,13 +273,21 @@ def reboot(pair, lab):
     return ordered, beta.boot(lab.kernel)
 
 
-def start_pair(lab, built, given, more=lambda root: None, words="", settings=None):
-    """Both run and each pool is at home. `more`: with beta's root before its disk is made of it."""
+def hold_root_until_session(root):
+    dracut_hook = "/lib/dracut/hooks/pre-mount/99-lab.sh"
+    for path in ("/etc/initramfs-tools/scripts/local-premount/lab", dracut_hook):
+        root.write(path, HOLD_ROOT, 0o755)
+    root.write("/etc/dracut.conf.d/lab-hold.conf", f'install_items+=" {dracut_hook} "\n')
+
+
+def start_pair(lab, built, given, more=lambda root: None, words="", settings=None, first=lambda root: None):
+    """Both run and each pool is at home. `first` and `more`: with beta's root, before and after its initramfs is made."""
     began = time.monotonic()
     pair = EarlyBootPair(lab, given.fabric, settings)
     lab.start_alpha(given.fabric, built(given.preset, *PROGRAMS, "hapair_ports")[:-1])
     beta = lab.machines["beta"]
     root = make_root(beta, lab.kernel, given.preset, pair.configuration("beta"), pair.key)
+    first(root)
     if said := make_initramfs(root, beta.path("initramfs"), given.initramfs).strip():
         show(f"{given.initramfs} said:\n{said}")
     more(root)
@@ -310,7 +328,7 @@ def scenario(lab, built, given):
         if given.fabric == "verbs":
             check_lib64(root, beta.path("initramfs-lib64"), given.initramfs)
 
-    pair = start_pair(lab, built, given, more, settings=settings)
+    pair = start_pair(lab, built, given, more, settings=settings, first=hold_root_until_session)
     ordered, powered = reboot(pair, lab)
     beta.wait_multi_user()
     pair.wait_well()
