@@ -68,6 +68,7 @@ void DiskCheck::compare_disk(const std::string& path, const BlockDevice& device)
 }
 
 void DiskCheck::check_same_disk(const Need& need) {
+  Rehearsal::begin_reading(need.name);
   const auto device = BlockDevice::at(need.name);
   if (device && are_other_disks(shared_identity(*device), need.detail))
     rehearsal_.add({true, need.name + " is another disk than the one that the partner serves",

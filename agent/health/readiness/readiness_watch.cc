@@ -77,8 +77,9 @@ void ReadinessWatch::poll() {
     Pool& pool = pools_[i];
     if (pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
-    std::vector<Need> needs = pool.reported;  // first, so that a hung user database is not taken for a hung disk
+    std::vector<Need> needs = pool.reported;
     needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
+    std::ranges::stable_sort(needs, {}, &Need::kind);  // the disks come last, so that no other hang is blamed on them
     const bool rehearses = clock_.now() >= pool.rehearsal_due;
     if (rehearses) pool.rehearsal_due = clock_.now() + kRehearsalInterval;
     pool.began = clock_.now();
