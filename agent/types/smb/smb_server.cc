@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <tuple>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/local_request.h"
@@ -60,7 +61,7 @@ std::string smbd_problem() {
   if (!missing && std::chrono::abs(std::chrono::file_clock::now() - tried) < std::chrono::seconds(8)) return {};
   if (const auto ran = Child({"smbd", "--version"}).wait(); !ran)
     return ran.error() + "; reinstall the packages samba and samba-libs";
-  Changes().write(kMark, "\n");
+  std::ignore = replace_entry(kMark, "\n", Durability::until_reboot);
   return {};
 }
 
