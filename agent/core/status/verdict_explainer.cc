@@ -59,7 +59,7 @@ std::string verdict_implication(const EngineState& view) {
     case Verdict::unknown:
       return "no takeover, because the local ccmd cannot observe the partner";
     case Verdict::unproven:
-      return "partner authentication failed; no pool is taken over or released";
+      return "no pool is taken over or released until it is authenticated";
     case Verdict::alive:
       return "no action needed";
     case Verdict::storage_stalled:
