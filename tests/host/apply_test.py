@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 import command_line
 import private_systemd
 from fresh_servers import NUMBERS, PASSWORD, FreshServers, other, wait_until
+from troubles import HOLD_MOUNT
 
 BUILD_FOLDER = ""
 FILE = "/etc/hapair/hapair.json"
@@ -242,13 +243,11 @@ class OlderFeatures(Servers):
         self.hapair("alpha", "apply")
         self.hapair("alpha", "key", "rotate")
         self.hapair("alpha", "pool", "add", self.pool("pool-b", "beta", 101))
-        self.pair.shell(
-            "beta",
-            "systemd-run --unit busy unshare -m --propagation private sleep 200; sleep 1; systemctl stop hapaird")
+        self.pair.shell("beta", "/usr/bin/python3 - /var/lib/pool-b; systemctl stop hapaird", HOLD_MOUNT)
         self.assertIn("beta has the new file, but runs its previous",
                       self.hapair("alpha", "pool", "remove", "pool-b", status=1).stderr)
         self.assertNotIn("each node can", self.pair.run("alpha", "hapair", "health").stdout)
-        self.pair.shell("beta", "systemctl stop busy")
+        self.pair.shell("beta", "rm /run/hold")
         wait_until(lambda: self.hapair("alpha", "pool", "remove", "pool-b", status=None).returncode == 0,
                    "the pool is removed", self.details)
         self.assert_applied("beta")
@@ -383,7 +382,8 @@ class Replacement(Servers):
         (self.pair.folder / "bmc-10.0.0.12").unlink()
         self.pair.servers["beta"].bmc = "unreachable"
         self.pair.replace("beta", self.pair.destroy("beta"), "10.0.0.22")
-        wait_until(lambda: self.pair.events("alpha", "fence-failed"), "the fence fails")
+        # If alpha sees its link go down while the cable moves, it first waits as for a switch that reboots.
+        wait_until(lambda: self.pair.events("alpha", "fence-failed"), "the fence fails", patience_s=180)
         self.assertIn("hapair confirm-down beta", self.hapair("alpha", "join", status=1).stderr)
         wait_until(
             lambda: self.pair.run("alpha", "hapair", "confirm-down", "beta", "--force", "--wait").returncode == 0,

@@ -17,7 +17,7 @@ from pathlib import Path
 import private_systemd
 
 SOURCE = Path(__file__).resolve().parents[2]
-sys.path.append(str(SOURCE / "tests"))
+sys.path += [str(SOURCE / "tests"), str(SOURCE / "deploy/demo")]
 from driver import wait  # noqa: E402
 
 NUMBERS = {"alpha": 1, "beta": 2}
