@@ -57,6 +57,11 @@ void lose_both(World& world, NodeIndex partner, bool partner_returns) {
   if (partner_returns) world.boot(partner);
 }
 
+void lose_partner_and_mailbox(World& world, NodeIndex partner) {
+  world.set_mailbox_disk(0, false);
+  world.power_off(partner);
+}
+
 const std::multimap<FailureKind, Injection>& injections() {
   static const std::multimap<FailureKind, Injection> kAll{
       {FailureKind::partner_down, {[](World& w, NodeIndex p) { w.power_off(p); }}},
@@ -89,9 +94,11 @@ const std::multimap<FailureKind, Injection>& injections() {
         false}},
       {FailureKind::isolated, {[](World& w, NodeIndex p) { isolate(w, 1 - p); }}},
       {FailureKind::mailbox_lost, {[](World& w, NodeIndex) { w.set_mailbox_disk(0, false); }}},
+      // A fence device that reboots brings this partner back, and then no operator is needed.
+      {FailureKind::partner_and_mailbox_lost, {lose_partner_and_mailbox, false}},
       {FailureKind::partner_and_mailbox_lost, {[](World& w, NodeIndex p) {
-         w.set_mailbox_disk(0, false);
-         w.power_off(p);
+         w.stall_boot(p);
+         lose_partner_and_mailbox(w, p);
        }}},
       {FailureKind::corosync_stopped, {[](World& w, NodeIndex p) { w.set_corosync(p, false); }}},
       {FailureKind::quorum_device_lost, {[](World& w, NodeIndex) {
@@ -167,6 +174,8 @@ TEST(Forecast, AgreesWithTheSimulator) {
     combination.earlier_leases = false;
     WorldOptions options = options_for(combination);
     options.seed = seed;
+    // Longer stalls can add up to a silence of the mailbox disk, which would be a second failure.
+    options.longest_disk_stall_ms = 500;
     const NodeIndex partner = random() % 2;
     const agent::AgentConfig config = configuration_of(combination, 1 - partner);
     options.poison_reset = config.pair.poison.reset;

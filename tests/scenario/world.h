@@ -80,6 +80,7 @@ struct WorldOptions {
   // The third vote is a quorum device's, and so long a node counts it after it was lost; 0: a third node's.
   Duration device_slack{};
   bool mailbox_beats = false;  // beats and notices go over the mailbox disks too (world_disk_beats.cc)
+  int longest_disk_stall_ms = 1500;
   ccm::PoisonReset poison_reset = ccm::PoisonReset::watchdog;  // of a node that is poisoned and does not stop
   agent::EnginePolicy policy;
   // The fence device is queried before it acts, and completes a power-off even if the sender dies meanwhile.

@@ -14,7 +14,6 @@ constexpr std::uint64_t kEvery = 5;  // of the CCM's beats
 constexpr Duration kWriteTime = milliseconds(2);
 constexpr Duration kReadTime = milliseconds(1);
 constexpr Duration kDeadline = milliseconds(400);
-constexpr int kLongestStallMs = 1500;
 constexpr std::size_t kSector = 512;
 
 ccm::Key pair_key() {
@@ -59,7 +58,7 @@ void World::begin_disk_beats(NodeIndex index) {
 Duration World::stall() {
   if (mailbox_slow_) return milliseconds(600);
   if (options_.seed == 0 || std::uniform_int_distribution<int>(1, 100)(random_) > 3) return {};
-  return milliseconds(std::uniform_int_distribution<int>(0, kLongestStallMs)(random_));
+  return milliseconds(std::uniform_int_distribution<int>(0, options_.longest_disk_stall_ms)(random_));
 }
 
 // With each round of the CCM: what its thread has read is taken, and a beat is handed to it where one is due.
