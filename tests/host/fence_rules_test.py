@@ -22,7 +22,7 @@ from world.layout import NODES, now_ns  # noqa: E402
 # This host has no SCSI disks. A sign of life takes as many seconds as the file "slow" says.
 RESERVE = """array=/dev/shm/hapair/array action=$1
 while [ $# -gt 0 ]; do
-  case $1 in --node) node=$2 ;; --partner) partner=$2 ;; --title) pool=${2%/*} ;; --keep) keep=1 ;; esac
+  case $1 in --node) node=$2 ;; --partner) partner=$2 ;; --title) pool=${2%/*} ;; --keep|--no-preempt) keep=1 ;; esac
   shift
 done
 case $action in
@@ -163,7 +163,9 @@ class Nodes(fencing_test.Pair):
             configuration["fencing"]["devices"][0]["options"]["password"] = "wrong"
 
         def saved(node):
-            return self.nodes[node].execute("od", "/run/hapair/split").stdout
+            """The turns in the boot record, if its flag says that the contact has ended."""
+            record = bytes.fromhex(self.nodes[node].execute("od", "-An", "-v", "-tx1", "/run/hapair/proof").stdout)
+            return record[40:80] if record[2] & 2 else None
 
         def wait_verdict(node, verdict):
             self.wait(f"{node} finds its partner {verdict}",
