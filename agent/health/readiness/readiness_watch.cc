@@ -79,7 +79,7 @@ void ReadinessWatch::poll() {
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
     std::vector<Need> needs = pool.reported;
     needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
-    std::ranges::stable_sort(needs, {}, &Need::kind);  // the disks come last, so that no other hang is blamed on them
+    std::ranges::sort(needs);  // the disks come last, so that no other hang is blamed on them
     const bool rehearses = clock_.now() >= pool.rehearsal_due;
     if (rehearses) pool.rehearsal_due = clock_.now() + kRehearsalInterval;
     pool.began = clock_.now();
