@@ -46,7 +46,8 @@ void PoolDriver::on_action_done(Instant now, const ActionDone& done) {
   if (pool >= pools_.size()) return;
   const bool keeps_pool =
       pools_[pool].held_here() && !view_.lifecycle.shutting_down() && !view_.inhibitions.stopped(pool);
-  pools_[pool].set_stop_can_help(!keeps_pool || !view_.no_node_could_start(pool));
+  const bool stop_would_block = view_.copies.held(pool) && !view_.partner.responds();
+  pools_[pool].set_stop_can_help(!keeps_pool || !(stop_would_block || view_.no_node_could_start(pool)));
   fire(now, pool, pools_[pool].on_action_done(now, done));
 }
 
