@@ -5,7 +5,7 @@ from contextlib import contextmanager
 
 from driver import LONG_S, MachineError, expect, show, wait
 from vm.labs.stack_lab import Server, StackLab
-from vm.labs.stack_pair import StackPair
+from vm.labs.stack_pair import StackPair, read_config
 from vm.stacks.stack_layers import check_layers
 
 
@@ -94,9 +94,11 @@ class Story:
         # The agent may be blocked one step before this one.
         self.beta.must(f"{leaving[0].inside} sh -c 'echo 0 >/proc/fs/nfsd/threads' >/dev/null 2>&1 & true")
         wait("nfsd's lock is held", lambda: not self.ends_within(3, f"{pool.inside} cat /proc/fs/nfsd/threads"), 20)
-        monitor = (f"OCF_RESKEY_directory={pool.directory} OCF_RESKEY_ip={pool.address} "
-                   "OCF_RESKEY_clients=10.9.1.0/24 "
-                   f"OCF_RESKEY_netns=nfs-{pool.name} /usr/lib/ocf/resource.d/hapair/nfs-server monitor")
+        # With other parameters than the configured ones, the monitor would change the exports.
+        server, = (resource for each in read_config(self.beta)["pools"] if each["name"] == pool.name
+                   for resource in each["resources"] if resource["type"] == "ocf:hapair:nfs-server")
+        monitor = " ".join([*(f"OCF_RESKEY_{name}='{value}'" for name, value in server["parameters"].items()),
+                            "/usr/lib/ocf/resource.d/hapair/nfs-server monitor"])
         expect(self.ends_within(20, monitor), f"{pool.name} is healthy beside a blocked stop")
         self.beta.must(f"fsfreeze --unfreeze {leaving[0].directory}")
 
