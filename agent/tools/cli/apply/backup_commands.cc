@@ -8,6 +8,7 @@
 #include "agent/base/os/printable.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/backup_file.h"
+#include "agent/tools/render/answer.h"
 #include "agent/types/setup/plan_text.h"
 #include "ccm/base/replace_file.h"
 

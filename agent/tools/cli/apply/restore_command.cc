@@ -11,6 +11,7 @@
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_restore.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/render/answer.h"
 #include "ccm/base/crc32c.h"
 #include "ccm/base/join.h"
 
