@@ -94,10 +94,10 @@ const std::multimap<FailureKind, Injection>& injections() {
         false}},
       {FailureKind::isolated, {[](World& w, NodeIndex p) { isolate(w, 1 - p); }}},
       {FailureKind::mailbox_lost, {[](World& w, NodeIndex) { w.set_mailbox_disk(0, false); }}},
-      // A fence device that reboots brings this partner back, and then no operator is needed.
+      // A fence device that reboots brings this partner back, so a pool on DRBD waits only if the boot stalls.
       {FailureKind::partner_and_mailbox_lost, {lose_partner_and_mailbox, false}},
       {FailureKind::partner_and_mailbox_lost, {[](World& w, NodeIndex p) {
-         w.stall_boot(p);
+         if (!w.replicated_disks().empty()) w.stall_boot(p);
          lose_partner_and_mailbox(w, p);
        }}},
       {FailureKind::corosync_stopped, {[](World& w, NodeIndex p) { w.set_corosync(p, false); }}},
