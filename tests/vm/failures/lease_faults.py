@@ -77,7 +77,7 @@ class LeaseFaults:
         def isolate(on):
             throttle(self.victim, "mailbox", int(on))
             self.victim.set_plugged(not on)
-        for what, seconds, switch in (("a pause", BRIEF_S, lambda on: self.failures.pause(self.victim, on)),
+        for what, seconds, switch in (("a pause", BRIEF_S, lambda on: self.victim.fault("hang" if on else "resume")),
                                       ("an outage of every link", BRIEF_S, isolate),
                                       ("an outage of the mailbox disk", OUTAGE_S, stall("mailbox")),
                                       ("an outage of the array", OUTAGE_S, stall(*self.failures.disks))):
