@@ -1,6 +1,6 @@
 """Pools on DRBD with a witness disk and watchdogs. No case needs an operator."""
 
-from driver import LONG_S, expect, show, wait
+from driver import LONG_S, MachineError, expect, show, wait
 from vm.comparisons.stack_outage import longest_pauses, spread, write_times
 from vm.drbd.drbd_cases import DISK_BYTES, DrbdCases, DrbdLab
 from vm.failures.lease_faults import throttle
@@ -104,13 +104,19 @@ class WitnessCases(DrbdCases):
         def isolate(on):
             throttle(victim, "mailbox", int(on))
             victim.set_ports(not on, "rail0", "rail1", "bmc")
+
+        def has_let_go():
+            try:
+                return power.boots > boots or "ro:Primary" not in victim.must("cat /proc/drbd", 10)
+            except (MachineError, OSError):  # it is being reset
+                return False
         power.stop_bmc()
         self.measure("isolation", victim, lambda: isolate(True))
         expect(power.boots == boots, f"{victim.node} has waited without a reset")
         addresses = victim.must("ip -o address; ip -all netns exec ip -o address", LONG_S)
         expect(self.pool_of(victim).address not in addresses, "it has taken its address down")
         isolate(False)
-        wait(f"{victim.node} resets itself", lambda: power.boots > boots)
+        wait(f"{victim.node} stops the pool, or is reset because a held write blocks the stop", has_let_go)
         self.wait_alone(survivor)
         power.start_bmc()
         victim.wait_multi_user()
