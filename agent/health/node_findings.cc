@@ -163,11 +163,13 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
                                       remedy_of(gap, node), pool.name()});
     }
   }
+  const bool cause_is_reported =
+      status.state_disk() == "unwritable" || std::ranges::any_of(gaps, &ReadinessGap::blocks);
   const auto unusable = std::ranges::find_if(pool.resources(), &ResourceStatus::unusable);
   if (unusable != pool.resources().end()) {
     found.unready(fmt::format("{} cannot run there: {}", unusable->name(), unusable->last_reason()),
                   found.retry("install or correct it on " + node, &*unusable));
-  } else if (pool.failed_here() && std::ranges::none_of(gaps, &ReadinessGap::blocks)) {
+  } else if (pool.failed_here() && !cause_is_reported) {
     found.failed(with_detail("it failed there recently", failure_cause(pool)));
   }
   if (pool.giveback_limit_reached()) {

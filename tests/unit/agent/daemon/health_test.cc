@@ -5,6 +5,7 @@
 #include <set>
 
 #include "agent/core/model/health_level.h"
+#include "agent/health/node_findings.h"
 
 namespace hapair::agent {
 namespace {
@@ -74,6 +75,15 @@ TEST_F(PairHealth, NeedsAWritableStateDisk) {
   EXPECT_EQ(answer(), "warning state-disk");
   status_.set_state_disk("unwritable");
   EXPECT_EQ(answer(), "critical state-disk alpha");
+}
+
+TEST_F(PairHealth, BlamesNoResourceForAnUnwritableStateDisk) {
+  pool().set_failed_here(true);
+  EXPECT_EQ(own_report(status_, {}).details(0).check(), "pool");
+  status_.set_state_disk("unwritable");
+  const auto report = own_report(status_, {});
+  ASSERT_EQ(report.details_size(), 1);
+  EXPECT_EQ(report.details(0).check(), "state-disk");
 }
 
 TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
