@@ -40,6 +40,11 @@ class HostilePeer : public FabricContract {
     auto peer = connect_raw(encode(ConnectRequest{ConnectService::early_channel, {}}));
     EXPECT_TRUE(peer) << peer.error();
     if (!peer) return nullptr;
+    // Soft-iWARP replies before it watches its socket, and misses an operation that arrives in between. The partner
+    // handles requests in order, so the refusal of another one shows that it has finished accepting this one.
+    if (is_siw()) {
+      EXPECT_FALSE(connect_raw(std::array{kDirt}));
+    }
     std::ranges::fill((*peer)->buffer(), kDirt);
     return std::move(*peer);
   }
