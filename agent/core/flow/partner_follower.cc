@@ -53,8 +53,10 @@ void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
   const bool failed = state == PoolState::failed;
   // At rest, the pool's last decision is an old one that has nothing to do with this stop.
   const PoolMachine& machine = view_.pools[pool];
-  if (failed && !failure_logged_[pool])
-    out_.log(now, pool, machine.in(PoolState::elsewhere) ? 0 : machine.decision(), msg::PartnerStopFailed{});
+  if (failed && !failure_logged_[pool]) {
+    out_.log(now, pool, machine.in(PoolState::elsewhere) ? 0 : machine.decision(),
+             msg::PartnerStopFailed{.served_here = machine.in(PoolState::serving)});
+  }
   failure_logged_[pool] = failed;
 }
 

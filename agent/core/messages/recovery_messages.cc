@@ -44,8 +44,8 @@ Message ShutdownOverdue::render(const Names& names) const {
 
 Message PartnerStopFailed::render(const Names& names) const {
   return {Severity::error, "partner-stop-failed",
-          fmt::format("{0}: {1} failed to stop or release it, so it may not be served. See hapair why on {1}",
-                      names.pool, names.partner)};
+          fmt::format("{0}: {1} failed to stop or release it{2}. See hapair why on {1}", names.pool, names.partner,
+                      served_here ? ", although it is served here" : ", so it may not be served")};
 }
 
 }  // namespace hapair::agent::msg

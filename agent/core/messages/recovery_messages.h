@@ -35,6 +35,7 @@ struct ShutdownOverdue {
 };
 
 struct PartnerStopFailed {
+  bool served_here = false;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
