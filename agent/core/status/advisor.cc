@@ -204,10 +204,9 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
   const NodeState state = node_state(view);
   if (state == NodeState::isolated && view.partner.verdict() == Verdict::unproven) {
-    return {fmt::format("authentication of {} failed, so the pool owners cannot be determined", partner),
-            "compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair status --verbose "
-            "shows what "
-            "differs"};
+    return {fmt::format("{} is not authenticated, so the pool owners cannot be determined", partner),
+            "if this lasts, compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair "
+            "status --verbose shows what differs"};
   }
   const bool undecided = any_in(view.pools, PoolState::probing, PoolState::unsettled, PoolState::asking);
   if ((state == NodeState::isolated || state == NodeState::joining) && undecided && !view.partner.responds() &&
