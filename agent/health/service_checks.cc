@@ -48,10 +48,11 @@ Service service_of(const StatusReply& status, const PoolStatus& pool, const Find
   return {pool.stopped() ? ServiceState::stopped : ServiceState::not_served};
 }
 
+bool is_stopped(const control::v1::ResourceStatus& resource) { return resource.state() == ResourceState::stopped; }
+
 void check_probe(const StatusReply& status, const PoolStatus& pool, Findings& findings) {
   const std::string& name = pool.name();
   const auto is_maintenance = [](const auto& each) { return each.what() == Inhibited::maintenance; };
-  const auto is_stopped = [](const auto& each) { return each.state() == ResourceState::stopped; };
   const bool in_maintenance = pool.maintenance() || std::ranges::any_of(status.inhibitions(), is_maintenance);
   if (!in_maintenance || std::ranges::none_of(pool.resources(), is_stopped))
     return findings.warn(Effect::none, {"pool", "", name + " is being probed", "wait a moment", name});
@@ -65,6 +66,13 @@ void check_probe(const StatusReply& status, const PoolStatus& pool, Findings& fi
 bool awaits_lease(const StatusReply& status, const PoolStatus& pool) {
   return pool.leased() && (status.partner_status().verdict() == heartbeat::Verdict::unreachable ||
                            (pool.has_lease_over_ns() && pool.lease_over_ns() < status.now_ns()));
+}
+
+std::string failed_stop(const StatusReply& status, const PoolStatus& pool) {
+  if (!pool.storage_holder().empty()) return with_detail(pool.name() + " failed to stop", pool.storage_holder());
+  if (status.state_disk() == "unwritable" && std::ranges::all_of(pool.resources(), is_stopped))
+    return pool.name() + " has stopped, but is not released, because the state disk is unwritable";
+  return with_detail(pool.name() + " failed to stop", failure_cause(pool));
 }
 
 void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const std::string& to_do,
@@ -85,11 +93,7 @@ void check_service(const StatusReply& status, const PoolStatus& pool, const Serv
       if (service.node != status.node())
         return findings.alarm(Effect::none, {"pool", service.node, name + " failed to stop",
                                              run_on(service.node, "hapair health"), name});
-      return findings.alarm(Effect::none,
-                            {"pool", service.node,
-                             with_detail(name + " failed to stop",
-                                         pool.storage_holder().empty() ? failure_cause(pool) : pool.storage_holder()),
-                             advice, name});
+      return findings.alarm(Effect::none, {"pool", service.node, failed_stop(status, pool), advice, name});
     case ServiceState::not_served:
       if (pool.maintenance()) return;
       return findings.alarm(Effect::none, {"pool", "", name + " is not served: " + pool.reason(), advice, name});

@@ -86,6 +86,16 @@ TEST_F(PairHealth, BlamesNoResourceForAnUnwritableStateDisk) {
   EXPECT_EQ(report.details(0).check(), "state-disk");
 }
 
+TEST_F(PairHealth, TellsAFailedReleaseFromAFailedStop) {
+  const auto findings = [this] { return assess_health(status_, {.partner = beta_}).DebugString(); };
+  status_.set_state_disk("unwritable");
+  pool().set_state("failed");
+  pool().add_resources()->set_state("failed");
+  EXPECT_TRUE(findings().contains("tank failed to stop")) << findings();
+  pool().mutable_resources(0)->set_state("stopped");
+  EXPECT_TRUE(findings().contains("tank has stopped, but is not released")) << findings();
+}
+
 TEST_F(PairHealth, NeedsAStandbyThatCanStartThePool) {
   beta_.pools[0].unready = true;
   EXPECT_EQ(answer(), "critical pool beta");
