@@ -342,7 +342,7 @@ void describe_recent_fences(const Engine& engine, Instant now, control::v1::Stat
   const EngineConfig& config = engine.config();
   const std::optional<std::uint32_t> left = engine.fences_left(now);
   reply.mutable_health()->set_recent_fences(
-      fmt::format("{} has fenced {} {} in the last {} min{}", config.self.view(), config.partner.view(),
+      fmt::format("{} has begun to fence {} {} in the last {} min{}", config.self.view(), config.partner.view(),
                   count == 1 ? "once" : fmt::format("{} times", count), config.policy.fence_window / kMinute,
                   left ? fmt::format("; fencing.limit allows {} more", *left) : ""));
 }
