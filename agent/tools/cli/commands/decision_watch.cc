@@ -16,6 +16,11 @@ bool at_rest(const std::string& state) {
          state == agent::PoolState::failed || state == agent::PoolState::unsettled || state == "held back";
 }
 
+std::string phrase_of(const std::string& state, const std::string& wanted) {
+  if (state == agent::PoolState::elsewhere) return "assigned to the partner";
+  return state == agent::PoolState::serving && state != wanted ? "still served here" : state;
+}
+
 }  // namespace
 
 DecisionWatch::DecisionWatch(Goal goal, const std::vector<std::string>& pools) : goal_(goal) {
@@ -67,7 +72,7 @@ std::optional<DecisionWatch::Outcome> DecisionWatch::outcome() const {
     const bool given_up = goal_ == Goal::served_here && (state == agent::PoolState::released || state == "stopped");
     if (!at_rest(state) && !given_up) return std::nullopt;
     out.succeeded = out.succeeded && state == wanted;
-    append_item(out.text, pool + " is " + (state == agent::PoolState::elsewhere ? "assigned to the partner" : state));
+    append_item(out.text, pool + " is " + phrase_of(state, wanted));
   }
   if (!out.succeeded && !trouble_.empty()) out.text += "; " + trouble_;
   return out;

@@ -53,6 +53,12 @@ TEST(ADecision, ThatReleasedAPoolAfterAFailedStartFailedAsATakeover) {
   EXPECT_FALSE(watch.outcome()->succeeded);
 }
 
+TEST(ADecision, SaysThatAPoolWasNotHandedOver) {
+  DecisionWatch watch(DecisionWatch::Goal::served_by_partner);
+  for (const char* state : {"released", "asking", "acquiring", "starting", "serving"}) watch.add(move("pool-b", state));
+  EXPECT_EQ(watch.outcome().value().text, "pool-b is still served here");
+}
+
 TEST(ADecision, CountsAPoolThatReturnsAtOnceAsHandedOver) {
   DecisionWatch watch(DecisionWatch::Goal::served_by_partner);
   for (const char* state : {"released", "acquiring", "starting", "serving"}) watch.add(move("pool-b", state));
