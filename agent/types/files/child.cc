@@ -49,7 +49,8 @@ std::expected<std::string, std::string> Child::wait() {
   std::string said = output();
   if (exit_status_ == 0) return said;
   std::ranges::replace(said, '\n', ' ');
-  return std::unexpected(name_ + " failed: " + std::string(trimmed(said)));
+  const std::string reason(trimmed(said));
+  return std::unexpected(name_ + (reason.empty() ? " failed without a message" : " failed: " + reason));
 }
 
 bool is_installed(const std::string& program) {
