@@ -54,7 +54,8 @@ class Loads:
         self.names.append(name)
 
     def last_lines(self):
-        lines = self.client.must("cd /root/turns; for n in *; do echo $n $(grep -m1 error $n || tail -n 1 $n); done")
+        lines = self.client.must("(cd /root/turns; "
+                                 "for n in *; do echo $n $(grep -m1 error $n || tail -n 1 $n); done)")
         last = {words[0]: words[1:] or ["turn", "0"] for words in map(str.split, lines.splitlines())}
         if errors := {name: " ".join(words) for name, words in last.items() if words[0] not in ("turn", "done")}:
             raise MachineError(f"a client has failed: {errors}")

@@ -183,7 +183,7 @@ class StackPair:
         self.writers[pool.name] = (pool, f"/mnt/{pool.name}/{pool.name}")
 
     def last_lines(self):
-        lines = self.lab.client.run("cd /root/load 2>/dev/null && for n in *; do echo $n $(tail -n 1 $n); done")[1]
+        lines = self.lab.client.run("(cd /root/load 2>/dev/null && for n in *; do echo $n $(tail -n 1 $n); done)")[1]
         last = {words[0]: words[1:] for words in map(str.split, lines.splitlines()) if len(words) > 1}
         if errors := {name: words for name, words in last.items() if words[0] == "error"}:
             raise MachineError(f"the client got I/O errors: {errors}")
