@@ -172,6 +172,7 @@ class BadDevices(Pair):
         self.world.network.part()
         self.wait_event("alpha", "fence-failed", since_ns)
         self.assertEqual(self.events("alpha", "permit", since_ns), [])
+        self.assertIn("alpha has begun to fence beta once", self.hapair("alpha", "health").stdout)
         self.assert_unharmed(since_ns)
         self.assert_safe()
 
