@@ -49,10 +49,10 @@ std::string next_step(const EngineState& view, PoolIndex pool) {
   }
   if (view.evacuation.active())
     return "this node is about to be fenced or reset; to prevent that, run: hapair disable takeover on the partner";
-  if (view.pools[pool].in(PoolState::failed) && pool_report(view, pool).partner_state == PoolState::serving)
-    return fmt::format("repair the cause; {} serves it, and hapair retries the stop", view.config.partner.view());
   if (view.pools[pool].in(PoolState::failed) && view.config.pools[pool].on_stop_failure == OnStopFailure::block)
     return fmt::format("on_stop_failure is block; repair the cause, then run here: hapair takeover {}", name);
+  if (view.pools[pool].in(PoolState::failed) && pool_report(view, pool).partner_state == PoolState::serving)
+    return fmt::format("repair the cause; {} serves it, and hapair retries the stop", view.config.partner.view());
   if (view.pools[pool].in(PoolState::failed) && !view.store.wanted(pool).resets.allows_another()) {
     return fmt::format(
         "this node was already reset for it, and is not reset again; repair the cause, or run on {}: "
