@@ -37,6 +37,19 @@ std::string likely_option(arguments::Command command, const std::vector<std::str
   return {};
 }
 
+// Rewords CLI11's "Could not convert: NAME = VALUE", and returns any other message unchanged.
+std::string reword_conversion(arguments::Command command, const std::string& message) {
+  for (const arguments::OptionInfo& option : command.options()) {
+    for (const std::string& name : option.names) {
+      const std::string start = "Could not convert: " + name + " = ";
+      if (!message.starts_with(start)) continue;
+      return "found \"" + message.substr(start.size()) + "\" for " + name + "; expected " +
+             (option.type_name.empty() ? "no value" : option.type_name);
+    }
+  }
+  return message;
+}
+
 // A one-line usage error, with a pointer to the help.
 std::string usage_sentence(arguments::Command chosen, const arguments::UsageError& error) {
   std::string name;
@@ -47,7 +60,7 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
   std::vector<std::string> known;
   for (const arguments::Command command : chosen.visible_subcommands()) known.push_back(command.name());
   const auto& rest = error.unparsed;
-  std::string what = error.message;
+  std::string what = reword_conversion(chosen, error.message);
   if (known.empty()) {
     // The command has no subcommands. Replace CLI11's message, which lists the extra arguments in reverse.
     if (error.caused_by_unparsed) what = "unexpected argument: " + joined(rest, " ") + likely_option(chosen, rest);
@@ -61,7 +74,7 @@ std::string usage_sentence(arguments::Command chosen, const arguments::UsageErro
     what = name.empty() ? "a command is required; try hapair status"
                         : "a command is required; choose one of: " + name + joined(known, ", " + name);
   }
-  return "hapair: " + what + "\nSee: hapair " + name + "--help\n";
+  return "hapair: " + escaped(what) + "\nSee: hapair " + name + "--help\n";
 }
 
 }  // namespace

@@ -188,7 +188,10 @@ TEST_F(TheHapairCommand, SaysWhatWasWrongWithItsArguments) {
   EXPECT_THAT(wrong({"disable", "takeover"}), HasSubstr("--reason TEXT"));
   EXPECT_THAT(wrong({"disable"}), HasSubstr("found nothing to disable or enable; allowed: takeover, giveback"));
   EXPECT_THAT(wrong({"enable", "takover"}), HasSubstr("found \"takover\" to disable or enable; allowed: takeover"));
-  EXPECT_THAT(wrong({"why", "yesterday"}), HasSubstr("decision = yesterday\nSee: hapair why --help"));
+  EXPECT_THAT(wrong({"why", "yesterday"}),
+              HasSubstr("found \"yesterday\" for decision; expected NUMBER\nSee: hapair why --help"));
+  EXPECT_THAT(wrong({"why", "\033[31m"}), HasSubstr(R"(found "\u001b[31m")"));
+  EXPECT_THAT(wrong({"events", "--last", "many"}), HasSubstr("found \"many\" for --last; expected NUMBER\n"));
 }
 
 // A number below nothing is read as one near 2^64 otherwise, and a pool is not served above that again.
