@@ -196,6 +196,27 @@ void add_quorum_lost(const AgentConfig& config, std::vector<Forecast>& all) {
        true});
 }
 
+Forecast partner_and_mailbox_lost(const AgentConfig& config) {
+  const std::string node = config.pair.node.text();
+  const std::string partner = config.pair.partner.text();
+  Forecast row{
+      FailureKind::partner_and_mailbox_lost, fmt::format("{} is down, and the mailbox disks fail too", partner),
+      fmt::format(
+          "{} stops its own pools too, {} after its last read of the disks, because it cannot rule out that {} is "
+          "taking them over; they restart when the disks are back. If {} is powered off, run here: "
+          "hapair confirm-down {}",
+          node, forecast_time(config.lease.duration), partner, partner, partner),
+      false};
+  if (!reads_power(config) || !config.takeover.automatic) return row;
+  row.outcome = fmt::format("while a fence device reads {} as off, {} serves all pools; otherwise {}", partner, node,
+                            row.outcome);
+  row.by_itself = !powers_dead_partner(config);
+  if (std::ranges::any_of(config.fencing.devices, [](const auto& device) { return device.action != FenceAction::off; }))
+    row.outcome +=
+        fmt::format(". Once a fence has switched {} on again, it reads as on even if it cannot boot", partner);
+  return row;
+}
+
 void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
   const std::string node = config.pair.node.text();
   const std::string partner = config.pair.partner.text();
@@ -214,19 +235,7 @@ void add_mailbox_lost(const AgentConfig& config, std::vector<Forecast>& all) {
                    "watchdog resets it if they have not stopped {} later; {}",
                    forecast_time(config.lease.duration), forecast_time(config.lease.stop), served_then(config)),
        true});
-  const bool fences = reads_power(config);
-  const std::string stops = fmt::format(
-      "{} stops its own pools too, {} after its last read of the disks, because it cannot rule out that {} is taking "
-      "them over; they restart when the disks are back. If {} is powered off, run here: hapair confirm-down {}",
-      node, forecast_time(config.lease.duration), partner, partner, partner);
-  all.push_back({FailureKind::partner_and_mailbox_lost,
-                 fmt::format("{} is down, and the mailbox disks fail too", partner),
-                 !fences ? stops
-                 : config.takeover.automatic
-                     ? fmt::format("while a fence device reads {} as off, {} serves all pools; otherwise {}", partner,
-                                   node, stops)
-                     : stops,
-                 fences && config.takeover.automatic});
+  all.push_back(partner_and_mailbox_lost(config));
 }
 
 Forecast stalled(const AgentConfig& config) {

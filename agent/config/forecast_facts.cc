@@ -50,6 +50,16 @@ bool reads_power(const AgentConfig& config) {
   return std::ranges::count(config.fencing.devices, StatusMeaning::power, proof_of) > 0;
 }
 
+bool powers_dead_partner(const AgentConfig& config) {
+  const auto first = std::ranges::find(config.fencing.devices, StatusMeaning::power, proof_of);
+  if (first == config.fencing.devices.end()) return false;
+  return std::ranges::any_of(config.fencing.devices, [&first](const FenceDeviceConfig& device) {
+    // The outlet of a dead server reads "on", so hapair switches it off itself, and cycle undoes that.
+    return device.level == first->level &&
+           (device.action == FenceAction::reboot || (device.action == FenceAction::cycle && names_outlet(device)));
+  });
+}
+
 bool has_mailbox_disk(const AgentConfig& config) {
   return std::ranges::any_of(config.pair.networks, [](const auto& network) { return !network.device.empty(); });
 }

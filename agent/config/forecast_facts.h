@@ -25,6 +25,8 @@ bool names_outlet(const FenceDeviceConfig& device);
 std::string wait_text(const AgentConfig& config, Duration wait);
 // A device can report that the partner's power is off.
 bool reads_power(const AgentConfig& config);
+// After the fence of a partner that had switched itself off, the first power device reads "on".
+bool powers_dead_partner(const AgentConfig& config);
 bool has_mailbox_disk(const AgentConfig& config);
 // One reserved pool is enough for its owner. This assumes that the pools are at home.
 bool shows_life_on_disks(const AgentConfig& config);

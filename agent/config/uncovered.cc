@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/forecast.h"
+#include "agent/config/forecast_facts.h"
 #include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {
@@ -33,7 +34,8 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
       return "set ccm.poison.reset";
     case FailureKind::partner_and_mailbox_lost:
       if (manual) return kAutomatic;
-      if (has_drbd_pool(config.pools)) return deciding_disks(config.pair).size() > 1 ? "" : "use three mailbox disks";
+      if (has_drbd_pool(config.pools) || reads_power(config))
+        return deciding_disks(config.pair).size() > 1 ? "" : "use three mailbox disks";
       return deciding_disks(config.pair).size() > 1 ? "add a power switch"
                                                     : "add a power switch, or use three mailbox disks";
     case FailureKind::all_links_lost:

@@ -94,11 +94,21 @@ const std::multimap<FailureKind, Injection>& injections() {
         false}},
       {FailureKind::isolated, {[](World& w, NodeIndex p) { isolate(w, 1 - p); }}},
       {FailureKind::mailbox_lost, {[](World& w, NodeIndex) { w.set_mailbox_disk(0, false); }}},
-      // A fence device that reboots brings this partner back, so a pool on DRBD waits only if the boot stalls.
+      // A fence device that reboots brings this partner back, so a pool waits only if the boot stalls.
       {FailureKind::partner_and_mailbox_lost, {lose_partner_and_mailbox, false}},
+      // If both fail at once, the lost mailbox may be noticed in time to withhold the power-on.
+      {FailureKind::partner_and_mailbox_lost,
+       {[](World& w, NodeIndex p) {
+          w.stall_boot(p);
+          lose_partner_and_mailbox(w, p);
+        },
+        false}},
       {FailureKind::partner_and_mailbox_lost, {[](World& w, NodeIndex p) {
-         if (!w.replicated_disks().empty()) w.stall_boot(p);
-         lose_partner_and_mailbox(w, p);
+         w.stall_boot(p);
+         w.power_off(p);
+         // The worst order: after the power-on, or for DRBD before the witness has chosen a copy.
+         if (w.replicated_disks().empty()) w.advance(kStep);
+         w.set_mailbox_disk(0, false);
        }}},
       {FailureKind::corosync_stopped, {[](World& w, NodeIndex p) { w.set_corosync(p, false); }}},
       {FailureKind::quorum_device_lost, {[](World& w, NodeIndex) {

@@ -196,6 +196,19 @@ TEST_F(AForecast, waits_for_the_slowest_channel) {
   EXPECT_GE(beats_end(config_), silent_after(config_));
 }
 
+TEST_F(AForecast, PowerOnOfADeadPartnerNeedsAnOperatorIfTheMailboxFails) {
+  use_leases(ArbiterKind::mailbox, seconds(5));
+  add_channel("m", "/dev/sdx", milliseconds(100));
+  config_.fencing.devices.at(0).action = FenceAction::off;
+  EXPECT_EQ(of(partner_and_mailbox_lost), automatic);
+  config_.fencing.devices.at(0).action = FenceAction::reboot;
+  EXPECT_EQ(of(partner_and_mailbox_lost), manual);
+  const auto uncovered = uncovered_failures(config_);
+  const auto entry = std::ranges::find(uncovered, partner_and_mailbox_lost, &Uncovered::kind);
+  ASSERT_NE(entry, uncovered.end());
+  EXPECT_EQ(entry->remedy, "use three mailbox disks");
+}
+
 TEST_F(AForecast, with_the_arbiter_mailbox_counts_on_the_end_of_a_lease) {
   use_leases(ArbiterKind::mailbox, seconds(5));
   add_channel("m", "/dev/sdx", milliseconds(100));
