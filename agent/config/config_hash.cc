@@ -9,26 +9,10 @@
 #include "agent/config/pacemaker_config.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/types/pool_usages.h"
+#include "ccm/base/field_hash.h"
 
 namespace hapair::agent {
 namespace {
-
-// FNV-1a over length-prefixed fields, so that different lists give different input.
-class FieldHash {
- public:
-  void add(std::string_view field) {
-    add_number(field.size());
-    for (const char c : field) add_byte(static_cast<std::uint8_t>(c));
-  }
-  void add_number(std::uint64_t number) {
-    for (unsigned shift = 0; shift < 64; shift += 8) add_byte(static_cast<std::uint8_t>(number >> shift));
-  }
-  [[nodiscard]] std::uint64_t value() const { return value_; }
-
- private:
-  void add_byte(std::uint8_t byte) { value_ = (value_ ^ byte) * 0x100000001b3ULL; }
-  std::uint64_t value_ = 0xcbf29ce484222325ULL;
-};
 
 // The nodes must agree on their Pacemaker names, because each uses them to report its partner as down.
 void hash_cluster_names(const AgentConfig& config, FieldHash& hash) {

@@ -30,6 +30,8 @@ hapair_library(hapair_agent_core OPTIMISED
           status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc
           view/engine_state.cc view/fence_rules.cc view/life_evidence.cc
+          commands/accept_storage_command.cc flow/start_gate.cc flow/storage_keeper.cc messages/storage_messages.cc
+          model/storage_identity.cc model/storage_match.cc ownership/storage_proof.cc partner/storage_records.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_heartbeat)
 hapair_batch_by_folder(hapair_agent_core)

@@ -70,7 +70,13 @@ void Engine::route(Instant now, const Event& event) {
           [&](const MailboxSeen& e) { state_.signs.on_mailbox(now, e); },
           [&](const CopySeen& e) { on_copy(now, e); },
           [&](const CopyOutdated& e) { state_.outdater.on_done(now, e); },
-          [&](const ActionDone& e) { driver_.on_action_done(now, e); },
+          [&](const ActionDone& e) {
+            keeper_.on_action_done(e);
+            driver_.on_action_done(now, e);
+          },
+          [&](const StorageIdentified& e) { keeper_.on_identified(now, e); },
+          [&](const StorageRecordsSaved& e) { state_.storage_records.on_saved(now, e); },
+          [&](const PartnerStorageRecords& e) { keeper_.on_partner_records(e.records); },
           [&](const StorageChecked& e) { driver_.on_storage_checked(now, e); },
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },
           [&](const LeasePreconditions& e) { on_lease_preconditions(now, e); },
@@ -93,7 +99,7 @@ void Engine::route(Instant now, const Event& event) {
           [&](const ClientNetworkSeen& e) { state_.network.on_seen(now, e); },
           [&](const ResourceSuspect& e) { driver_.hurry_monitor(now, e); },
           [&](const OperatorCommand& e) {
-            run_command({state_, state_.out, driver_, now, e}, state_, standby_, changer_.active());
+            run_command({state_, state_.out, driver_, now, e}, state_, standby_, keeper_, changer_.active());
           },
           [&](const ChangePools& e) { changer_.begin(now, e); },
           [&](const FaultsSeen& e) {
@@ -123,6 +129,7 @@ void Engine::on_verdict(Instant now, const PartnerAssessed& event) {
   state_.partner.log_stall(now, before->stalled);
   fencing_.on_verdict(now);
   if (before->verdict != assessment.verdict) driver_.check_reservations(now);
+  if (heartbeat::answers(before->verdict) && !heartbeat::answers(assessment.verdict)) keeper_.on_partner_silent();
 }
 
 void Engine::on_block(Instant now, const PartnerBlock& block) {
@@ -166,6 +173,7 @@ void Engine::observe(Instant now) {
   state_.contact.update(now);
   state_.partner.update(now);
   state_.network.compare(now);
+  state_.publisher.set_storage_faults(keeper_.faults());
 }
 
 // Decides what this node may rely on. No pool changes its state here.
@@ -185,6 +193,11 @@ void Engine::act(Instant now) {
   reconciler_.reconcile(now);
   while (changer_.advance(now)) reconciler_.reconcile(now);
   poisoning_.obey(now);
+  while (gate_.run(now)) {
+    reconciler_.reconcile(now);
+    while (changer_.advance(now)) reconciler_.reconcile(now);
+    poisoning_.obey(now);
+  }
   state_.write_holds.run(now);
   const std::optional<Contact>& contact = state_.partner.contact().get();
   const bool resumed = contact && contact->ended_at && *contact->ended_at < state_.lifecycle.started_at();
@@ -195,6 +208,9 @@ void Engine::act(Instant now) {
   state_.resets.update(now);
   if (!state_.lifecycle.shutting_down()) standby_.run(now);
   storage_.run(now);
+  keeper_.run(now);
+  state_.storage_records.run(now);
+  state_.publisher.set_storage_faults(keeper_.faults());
   state_.placement().notify_cluster(now);
   state_.leases.log_left_under_lease(now);
   log_isolation(now);
@@ -261,6 +277,9 @@ std::optional<Instant> Engine::next_wakeup() const {
   reconciler_.add_wakeups(wakeup);
   if (!state_.lifecycle.shutting_down()) standby_.add_wakeups(wakeup);
   storage_.add_wakeups(wakeup);
+  keeper_.add_wakeups(wakeup);
+  gate_.add_wakeups(wakeup);
+  state_.storage_records.add_wakeups(wakeup);
   return wakeup.earliest();
 }
 

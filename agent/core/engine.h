@@ -24,6 +24,7 @@
 #include "agent/core/flow/record_driver.h"
 #include "agent/core/flow/shutdown.h"
 #include "agent/core/flow/standby_probe.h"
+#include "agent/core/flow/start_gate.h"
 #include "agent/core/flow/stop_recovery.h"
 #include "agent/core/flow/storage_watch.h"
 #include "agent/core/model/engine_events.h"
@@ -82,6 +83,7 @@ class Engine {
   [[nodiscard]] bool partner_known_down() const { return state_.partner.proven_down(); }
   [[nodiscard]] std::string_view partner_life_evidence() const { return life_evidence(state_); }
   [[nodiscard]] bool partner_wants_fence() const { return state_.partner.wants_fence(); }
+  [[nodiscard]] bool storage_unchecked() const { return keeper_.faults().node != 0; }
   [[nodiscard]] bool record_unwritable() const { return state_.store.failing(); }
   [[nodiscard]] const StandbyDirectives& standby() const { return state_.store.wanted().standby; }
   [[nodiscard]] bool standby_stored() const { return agent::standby_stored(state_); }
@@ -118,6 +120,8 @@ class Engine {
                      state_.power, state_.placement(), state_.moves};
   StandbyProbe standby_{state_, driver_};
   StorageWatch storage_{state_, driver_};
+  StorageKeeper keeper_{state_, driver_};
+  StartGate gate_{state_, keeper_, driver_};
   FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence, state_.power,
                        state_.limit, state_.history, state_.node_lease, driver_};
   ProofKeeper proofs_{state_, state_.out, state_.store, state_.partner};

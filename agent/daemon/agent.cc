@@ -109,7 +109,11 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                   [this](const control::v1::NodeReport& report) {
                     holds_.take_from_partner(report);
                     health_->take_report(report);
-                  }}),
+                  },
+              .storage_records = [this](std::string_view encoded) { identities_.take_from_partner(encoded); }}),
+      identities_(loop, runner_, config_,
+                  {.step = [this](const Event& event) { step(event); },
+                   .send_to_partner = std::bind_front(&Relay::send_storage_records, &relay_)}),
       holds_(loop, clock, config_, boot_id_,
              {std::bind_front(&Agent::command, this), std::bind_front(&Agent::log_event, this)}) {
   fencing_.emplace(loop, clock, runner_, config_, link_,
@@ -165,6 +169,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   if (config_.arbiter == ArbiterKind::pacemaker) cluster_.take_up();
   Started started;
   started.boot_id = boot_id_;
+  started.storage = identities_.load();
   if (state) {
     started.durable = *state;
   } else {
@@ -264,6 +269,9 @@ void Agent::run(const Command& command) {
                  [this](const RunResource& c) { run_resource(c); },
                  [this](const HurryAction& c) { pools_.resources().hurry(c.resource, c.within); },
                  [this](const CheckStorage& c) { reloader_.check_storage(c); },
+                 [this](const IdentifyStorage& c) { identities_.identify(c); },
+                 [this](const SaveStorageRecords& c) { identities_.save(c); },
+                 [this](const SendStorageRecords& c) { identities_.send(c); },
                  [this](const StartFence& c) { fencing_->start_round(c); },
                  [this](const SaveMemory& c) { fencing_->save_memory(boot_id_, c.memory); },
                  [this](const AbandonFence&) { fencing_->abandon_round(); },

@@ -27,6 +27,7 @@
 #include "agent/daemon/fleet_service.h"
 #include "agent/daemon/health_service.h"
 #include "agent/daemon/hold_service.h"
+#include "agent/daemon/identity_service.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/daemon/pool_services.h"
 #include "agent/daemon/relay/relay.h"
@@ -172,6 +173,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   bool restarts_in_place_ = false;
   Reloader reloader_;
   Relay relay_;
+  IdentityService identities_;
   HoldService holds_;
   std::optional<HealthService> health_;  // constructed after fencing_
 };

@@ -10,6 +10,8 @@
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/resource_type.h"
+#include "agent/types/storage_sources.h"
+#include "ccm/base/field_hash.h"
 
 namespace hapair::agent {
 namespace {
@@ -37,6 +39,16 @@ FenceTargets fence_targets_of(const FencingConfig& fencing) {
   return targets;
 }
 
+std::uint64_t digest_of_sources(const std::vector<StorageSource>& sources) {
+  FieldHash hash;
+  for (const StorageSource& source : sources) {
+    hash.add_number(source.key());
+    hash.add(source.mount_point);
+    hash.add(source.detail);
+  }
+  return hash.value();
+}
+
 ResourceRole role_of(const ResourceConfig& resource) {
   if (resource.kind == ResourceKind::reservation) return ResourceRole::reservation;
   const bool address = std::ranges::count(usages_of(resource), Usage::Kind::address, &Usage::kind) > 0;
@@ -56,6 +68,9 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
     plan.usage_digest = usage_digest(pool);
     plan.full_digests = full_digests(pool);
     plan.has_storage = has_usages(pool);
+    const std::vector<StorageSource> sources = storage_sources(pool);
+    plan.storage = storage_names(sources);
+    plan.storage_digest = digest_of_sources(sources);
     plan.replicated = drbd_of(pool).has_value();
     plan.on_stop_failure = pool.on_stop_failure;
     plan.reserves_disks = std::ranges::count(pool.resources, ResourceKind::reservation, &ResourceConfig::kind) > 0;
@@ -75,7 +90,8 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
                                 .restarts = resource.restarts,
                                 .definition = definition_hash(without_live_parameters(resource)),
                                 .role = role_of(resource),
-                                .live_settings = definition_hash(resource)});
+                                .live_settings = definition_hash(resource),
+                                .storage = storage_names(pool, resource, sources)});
       plan.may_reset_node |= !resource.storage.empty();
     }
     out.pools.push_back(std::move(plan));

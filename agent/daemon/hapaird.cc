@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <iostream>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -19,6 +20,7 @@
 #include "agent/config/agent_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/daemon/agent.h"
+#include "agent/daemon/identify_call.h"
 #include "agent/daemon/resources/io_check.h"
 #include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/startup.h"
@@ -197,6 +199,9 @@ int main(int argc, char** argv) {
   app.add_option("--check-storage", storage,
                  "check that nothing on this node can write to this storage, then exit (used before a release)")
       .type_name("KIND:NAME ...");
+  bool identify = false;
+  app.add_flag("--identify-storage", identify,
+               "read what the names on standard input lead to, then exit (used before a start)");
   std::vector<std::string> needs;
   app.add_option("--check-readiness", needs,
                  "print what this node lacks of these needs, then exit (used by the health checks)")
@@ -208,6 +213,7 @@ int main(int argc, char** argv) {
     return hapair::agent::run_address_action(
         {address[0], address[1], address[2], address[3], address[4], address[5], address[6] == "true"});
   }
+  if (identify) return (std::cout << hapair::agent::answer_identify_call(std::cin)).flush() ? 0 : 1;
   if (!needs.empty()) return hapair::agent::print_readiness_gaps(needs);
   if (!storage.empty()) {
     const auto holder = hapair::agent::find_holder(storage);

@@ -89,6 +89,12 @@ LocalFacts HealthService::local_facts() const {
   LocalFacts facts = checks_.facts();
   facts.faults = faults_;
   facts.faults.node |= sources_.fencing.faults();  // a query may have failed since the last poll
+  if (sources_.engine.storage_unchecked()) facts.faults.node |= NodeFaults::kUnchecked;
+  // The other gaps of such a pool describe storage that is not the pool's.
+  for (PoolIndex i = 0; i < facts.gaps.size(); ++i) {
+    if (const NodeReason wrong = sources_.engine.pool_report(i).wrong_storage; !wrong.empty())
+      facts.gaps[i] = {{true, wrong.why, wrong.to_do}};
+  }
   for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
     facts.volatile_caches.push_back(cache.text);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/config_hash.h"
+#include "agent/storage/storage_source.h"
 
 namespace hapair::agent {
 namespace {
@@ -132,7 +133,9 @@ void PoolStorage::check(const CheckStorage& command, const std::vector<PoolConfi
   for (const Usage& usage : usages_to_check(command.pool)) {
     const std::set<std::string> recorded = records_.devices(name, usage);
     // Pass a device by name only if it is a block device. Looking up a file would access the pool's own file systems.
-    const bool by_name = usage.kind != Usage::Kind::device || resolver.device_of(usage);
+    const bool by_name =
+        usage.kind != Usage::Kind::device ||
+        (resolver.device_of(usage) && std::ranges::count(command.foreign, StorageSource{usage}.key()) == 0);
     Locations locations = command.for_reload ? resolver.locations_of(usage) : Locations();
     for (const std::string& id : command.for_reload ? recorded : std::set<std::string>()) {
       if (const auto device = BlockDevice::with_id(id)) locations.merge(Locations(resolver.locations_of(*device)));

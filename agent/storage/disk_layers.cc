@@ -71,8 +71,10 @@ std::string shared_identity(const BlockDevice& device) {
     const std::string part = map.empty() ? "part" + device.attribute("partition") : map.substr(0, map.find('-'));
     return whole.empty() ? "" : whole + "-" + part;
   }
-  if (const std::vector<BlockDevice> paths = device.members(); map.starts_with("mpath-") && !paths.empty())
-    return shared_identity(paths.front());
+  // A path that is being removed has no ID any more.
+  for (const BlockDevice& path : map.starts_with("mpath-") ? device.members() : std::vector<BlockDevice>()) {
+    if (std::string identity = shared_identity(path); !identity.empty()) return identity;
+  }
   constexpr std::array<std::pair<const char*, const char*>, 6> kSources{{{"volume", "dm/uuid"},
                                                                          {"array", "md/uuid"},
                                                                          {"wwid", "wwid"},

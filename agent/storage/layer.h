@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "agent/core/model/storage_identity.h"
 #include "agent/storage/member_search.h"
 #include "agent/storage/write_caches.h"
 
@@ -27,6 +28,8 @@ class StorageLayer {
 
   // Its disks, whether it is active on this node or not. This runs programs that read disks and may block.
   [[nodiscard]] virtual Members members(const MemberSearch& search) const = 0;
+  // Its UUID, generation and disks, likewise. Empty if it is not found, or if several have that name.
+  [[nodiscard]] virtual std::optional<StorageIdentity> identify(const MemberSearch& search) const = 0;
   // A sentence if the kernel shows that it is active on this node.
   [[nodiscard]] virtual std::optional<std::string> holder(const std::string& name, Resolver& resolver) const = 0;
 

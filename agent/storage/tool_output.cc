@@ -1,5 +1,6 @@
 #include "agent/storage/tool_output.h"
 
+#include <algorithm>
 #include <map>
 #include <sstream>
 #include <utility>
@@ -33,7 +34,7 @@ std::vector<std::vector<std::string>> rows_in(const std::string& output, char se
     std::vector<std::string>& row = rows.emplace_back();
     std::istringstream fields(line);
     for (std::string field; std::getline(fields, field, separator);) row.emplace_back(trimmed(field));
-    row.resize(3);
+    row.resize(std::max<std::size_t>(row.size(), 3));
   }
   return rows;
 }

@@ -7,7 +7,7 @@
 
 namespace hapair::agent {
 
-// Each line, in three fields.
+// Each line, in at least three fields.
 std::vector<std::vector<std::string>> rows_in(const std::string& output, char separator);
 // Each line, split at its first `separator`.
 std::vector<std::pair<std::string, std::string>> pairs_in(const std::string& output, char separator);

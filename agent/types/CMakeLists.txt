@@ -5,7 +5,7 @@ hapair_library(hapair_agent_types UNITY
           block/block_rehearsal.cc lvm/lvm_rehearsal.cc lvm/lvm_settings.cc
           address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
           lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
-          reservation/reservation_type.cc smb/smb_type.cc zfs/zfs_type.cc
+          reservation/reservation_type.cc smb/smb_type.cc storage_sources.cc zfs/zfs_type.cc
   PUBLIC_LINKS fmt::fmt hapair_agent_block hapair_agent_core hapair_agent_files hapair_agent_os hapair_agent_storage hapair_ccm_config)
 
 # The checks, and what only hapair needs.
@@ -27,7 +27,7 @@ hapair_library(hapair_agent_files UNITY
           smb/samba_config.cc smb/samba_rules.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
-pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount blkid)
+pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
@@ -39,7 +39,7 @@ hapair_library(hapair_agent_file_actions UNITY
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_include.cc smb/smb_server.cc smb/smb_users.cc
           zfs/dataset_copies.cc
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
-  PUBLIC_LINKS hapair_agent_files hapair_agent_mounts)
+  PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_agent_superblock)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)
 # Each monitor starts it, so it loads only the libraries that it calls.
 target_link_options(hapair-files PRIVATE -Wl,--as-needed)

@@ -69,6 +69,8 @@ class ResourceType {
   [[nodiscard]] virtual Usages exclusive_names(const ResourceConfig&) const { return {}; }
   // What it needs beside its `software` and the devices among its usages.
   virtual void add_needs(const ResourceConfig&, const PoolConfig&, std::set<Need>&) const {}
+  // Where its start looks for the disks of its layer. See StorageLayer::identify().
+  [[nodiscard]] virtual std::string search_settings(const ResourceConfig&) const { return {}; }
   // Modules that a start would load. They are loaded at boot if the kernel has them, which shortens a takeover.
   [[nodiscard]] virtual Lines early_modules(const ResourceConfig&) const { return {}; }
   // A folder whose file system must put each change on disk before the call returns, because the server does not flush.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/commands/accept_storage_command.h"
 #include "agent/core/commands/cluster_commands.h"
 #include "agent/core/commands/confirm_down_command.h"
 #include "agent/core/commands/directive_commands.h"
@@ -25,7 +26,8 @@ CommandResult reset_record(const CommandCall& call, EngineState& state) {
   return CommandReply{true, call.out.render(msg::ResetAccepted{}), decision};
 }
 
-CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe& standby, bool reloading) {
+CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe& standby, StorageKeeper& keeper,
+                       bool reloading) {
   using Kind = OperatorCommand::Kind;
   const Kind kind = call.command.kind;
   if (!state.placement().supports(kind)) return call.refuse(msg::Unsupported{kind});
@@ -68,6 +70,8 @@ CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe
       return restart_resource(call, reloading);
     case Kind::cleanup_resource:
       return clean_up_resource(call, reloading, state.moves, state.resets, standby);
+    case Kind::accept_storage:
+      return accept_storage(call, keeper, reloading);
     case Kind::reset_record:
       break;
   }
@@ -89,8 +93,9 @@ CommandReply log_refusal(const CommandCall& call, const std::string& why) {
 
 }  // namespace
 
-void run_command(const CommandCall& call, EngineState& state, StandbyProbe& standby, bool reloading) {
-  CommandResult result = dispatch(call, state, standby, reloading);
+void run_command(const CommandCall& call, EngineState& state, StandbyProbe& standby, StorageKeeper& keeper,
+                 bool reloading) {
+  CommandResult result = dispatch(call, state, standby, keeper, reloading);
   call.out.reply(result ? std::move(*result) : log_refusal(call, result.error()));
   call.out.tag_events("by", call.command.by);
 }

@@ -99,6 +99,9 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
     disks_help |= view_.pools[i].claims() &&
                   (view_.config.pools[i].reserves_disks || !view_.config.policy.fences_disks) &&
                   view_.proof_for(i) == nullptr;
+  // The disk fence takes the disks of all pools that are not held here, by their names.
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i)
+    disks_help &= !view_.config.pools[i].reserves_disks || view_.pools[i].held_here() || !view_.sightings[i].refusal;
   out_.send(StartFence{view_.rules.turns(due), view_.rules.only_daemon_lost(due) || !disks_help,
                        beyond_limit ? PowerOn::never : power_on(), only_disks_});
 }

@@ -167,6 +167,8 @@ void PoolChanger::swap(Instant now) {
     PoolPlan& plan = config_.pools[target.pool];
     std::swap(plan.resources, target.other.resources);
     std::swap(plan.has_storage, target.other.has_storage);
+    std::swap(plan.storage, target.other.storage);
+    std::swap(plan.storage_digest, target.other.storage_digest);
     std::swap(plan.reserves_disks, target.other.reserves_disks);
     std::swap(plan.may_reset_node, target.other.may_reset_node);
     const PoolMachine& pool = view_.pools[target.pool];

@@ -38,6 +38,12 @@ class PoolDriver {
   void run_sequence(Instant now, PoolIndex pool, Call call) {
     fire(now, pool, pools_[pool].with_sequence(now, call));
   }
+  void release_start(ResourceId id, const StorageProof& proof, bool late) {
+    pools_[id.pool].release_start(id.resource, proof, late);
+  }
+  void withdraw_start(Instant now, ResourceId id, const std::string& refusal) {
+    fire(now, id.pool, pools_[id.pool].withdraw_start(now, id.resource, refusal));
+  }
   void on_action_done(Instant now, const ActionDone& done);
   void on_storage_checked(Instant now, const StorageChecked& result);
   void on_vetoes(Instant now, const VetoDone& done);
@@ -70,6 +76,9 @@ class PoolDriver {
   void expire_failures(Instant now, PoolIndex pool) { pools_[pool].expire_failures(now); }
   bool take_timeout(Instant now, PoolIndex pool) { return pools_[pool].take_timeout(now); }
   void take_times(Instant now, PoolIndex pool) { pools_[pool].take_times(now); }
+  void set_foreign_storage(PoolIndex pool, std::vector<StorageKey> keys) {
+    pools_[pool].set_foreign_storage(std::move(keys));
+  }
   void stop_for_poison(PoolIndex pool) { pools_[pool].stop_for_poison(); }
 
   // How often each row of transitions() was taken.

@@ -43,6 +43,7 @@ BootMemory memory_of(const Started& event) {
 void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Started& event) {
   state.lifecycle.start(now);
   state.partner.restore(now, memory_of(event));
+  state.storage_records.load(now, event);
   for (PoolIndex i = 0; i < state.pools.size(); ++i) driver.begin(now, i);
   const std::uint64_t decision = state.out.new_decision();
   const auto loaded =

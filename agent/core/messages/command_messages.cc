@@ -58,6 +58,8 @@ std::string_view name_of(const OperatorCommand& command) {
       return "resource restart";
     case OperatorCommand::Kind::cleanup_resource:
       return "resource cleanup";
+    case OperatorCommand::Kind::accept_storage:
+      return "pool accept-storage";
   }
   return "command";
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <variant>
@@ -45,6 +46,8 @@ struct PoolPlan {
   bool has_storage = false;        // CheckStorage applies to it
   bool replicated = false;         // each node has its own copy of the data; see CopySeen
   FullDigests full_digests{};
+  std::vector<StorageName> storage{};  // of all its resources, each once
+  std::uint64_t storage_digest = 0;    // changes with `storage`
 };
 
 // What proves that a lease has expired (lease.h).
@@ -133,7 +136,8 @@ struct Started {
   std::optional<DurableState> durable;        // empty: there was no record
   std::optional<std::string> record_problem;  // the record is unreadable, so the node stays offline
   BootId boot_id;
-  BootMemory memory{};  // from the last SaveMemory of this boot
+  BootMemory memory{};                                     // from the last SaveMemory of this boot
+  std::expected<StorageRecordSet, std::string> storage{};  // from the last SaveStorageRecords
 };
 struct PartnerAssessed {
   heartbeat::Assessment assessment;
@@ -225,6 +229,19 @@ struct StorageChecked {  // answers CheckStorage
   std::uint64_t serial = 0;
   std::string holder{};  // a sentence that names what can still write to the storage; empty: it is free
 };
+struct StorageIdentified {  // answers IdentifyStorage
+  PoolIndex pool = 0;
+  std::uint64_t serial = 0;
+  StorageMap seen{};
+  std::string problem{};  // why nothing could be read
+};
+struct StorageRecordsSaved {  // answers SaveStorageRecords, up to `serial`
+  std::uint64_t serial = 0;
+  std::string problem{};
+};
+struct PartnerStorageRecords {  // from the partner's SendStorageRecords
+  StorageRecordSet records;
+};
 // What a restarted hapaird must know about a pool's witness. Empty without one.
 struct WitnessRecord {
   Epoch harmless{};               // see CopyLeases
@@ -272,6 +289,7 @@ struct OperatorCommand {
     standby_off,
     restart_resource,
     cleanup_resource,
+    accept_storage,
   };
   Kind kind = Kind::takeover;
   std::vector<PoolIndex> pools{};                // empty: every eligible pool
@@ -349,12 +367,13 @@ struct ShutdownAsked {
   bool may_restart = false;  // the node stays up, and nothing says that hapaird stays stopped
 };
 struct Tick {};
-using Event = std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable,
-                           NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured,
-                           ActionDone, OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen,
-                           BallotDone, Poisoned, PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase,
-                           ClientNetworkSeen, ResourceSuspect, ChangePools, FaultsSeen, StorageChecked, SignGiven,
-                           SignsRead, MailboxSeen, CopySeen, CopyOutdated, ShutdownAsked, Tick>;
+using Event =
+    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
+                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
+                 OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
+                 PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
+                 ChangePools, FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, CopySeen, CopyOutdated,
+                 StorageIdentified, StorageRecordsSaved, PartnerStorageRecords, ShutdownAsked, Tick>;
 
 // Commands.
 // What a start or a stop of a pool's reservation must leave alone.
@@ -367,11 +386,24 @@ enum class DiskCare : std::uint8_t {
   // Unlike the former, this remembers a disk that was lost, which bars this node from the disk fence.
   keep_fence,
 };
+// Only a StorageProof can make a start.
 struct RunResource {
+  static RunResource stop(ResourceId id, Duration limit, DiskCare given) {
+    return {id, ResourceAction::stop, limit, given};
+  }
+  static RunResource monitor(ResourceId id, Duration limit) {
+    return {id, ResourceAction::monitor, limit, DiskCare::none};
+  }
+
   ResourceId resource;
-  ResourceAction action = ResourceAction::monitor;
-  Duration timeout{};
-  DiskCare care = DiskCare::none;
+  ResourceAction action;
+  Duration timeout;
+  DiskCare care;
+
+ private:
+  friend class StorageProof;
+  RunResource(ResourceId id, ResourceAction what, Duration limit, DiskCare given)
+      : resource(id), action(what), timeout(limit), care(given) {}
 };
 struct HurryAction {  // shortens the timeout of the resource's running action, which is still answered
   ResourceId resource;
@@ -382,7 +414,23 @@ struct HurryAction {  // shortens the timeout of the resource's running action, 
 struct CheckStorage {
   PoolIndex pool = 0;
   std::uint64_t serial = 0;
-  bool for_reload = false;  // check only the storage that the reload removes from this pool
+  bool for_reload = false;            // check only the storage that the reload removes from this pool
+  std::vector<StorageKey> foreign{};  // these names lead to disks that are not the pool's
+};
+// Reads what the pool's names lead to. It need not be answered once another one for the pool has followed.
+struct IdentifyStorage {
+  PoolIndex pool = 0;
+  std::uint64_t serial = 0;
+  bool served = false;  // read a mounted file system's own disk, wherever its name leads now
+  bool urgent = false;  // try even if an earlier one hangs
+  Duration timeout{};
+};
+struct SaveStorageRecords {
+  std::uint64_t serial = 0;
+  StorageRecordSet records;
+};
+struct SendStorageRecords {  // to the partner; it is repeated, so it may be lost
+  StorageRecordSet records;
 };
 // One round through the configured fence devices.
 struct StartFence {
@@ -458,7 +506,8 @@ struct AnswerHold {
 using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
                              AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
                              AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
-                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveMemory>;
+                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveMemory,
+                             IdentifyStorage, SaveStorageRecords, SendStorageRecords>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -527,7 +576,8 @@ struct PoolReport {
   CopyState partner_copy = CopyState::none;  // `none` also while the partner does not answer
   bool copy_eligible = true;
   bool writes_held = false;
-  bool witnessed = false;  // the witness can let this node write alone
+  bool witnessed = false;      // the witness can let this node write alone
+  NodeReason wrong_storage{};  // why a start here would be refused
 };
 
 }  // namespace hapair::agent

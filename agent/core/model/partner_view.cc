@@ -238,6 +238,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   const auto more = std::bit_cast<StatusExtensionLayout>(extension);
   view.has_extension = more.version != 0;
   if (view.has_extension) view.lease = read_lease(more);
+  view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
@@ -249,6 +250,8 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
       if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
       entry->full_digests = {pool.settings_digest, pool.usage_digest};
       entry->ballot_epoch = Epoch(pool.ballot_epoch);
+      if ((more.flags & StatusExtensionLayout::kStorageRecords) != 0)
+        entry->storage = {pool.storage_revision, pool.storage_digest, pool.storage_identity, pool.storage_filter};
     }
     const std::string_view name = ccm::name_in(block.pools[i].name);
     const auto known = std::ranges::find(pools, name, &PoolName::view);
@@ -312,13 +315,17 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   Layout layout{};
   layout.version = kExtensionVersion;
   layout.lease_fed_ms = static_cast<std::uint32_t>(view.lease.fed.count());
+  layout.flags = Layout::kStorageRecords;
+  if (view.storage_saved) layout.flags |= Layout::kStorageSaved;
   if (view.lease.offered) layout.flags |= Layout::kLeaseOffered;
   if (view.lease.bound) layout.flags |= Layout::kLeaseBound;
   if (view.lease.armed) layout.flags |= Layout::kLeaseArmed;
   if (view.lease.wants_acknowledgment) layout.flags |= Layout::kWantsAcknowledgment;
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
-    layout.pools.at(i) = {pool.full_digests.settings, pool.full_digests.usage, pool.ballot_epoch.value(), {}};
+    layout.pools.at(i) = {pool.full_digests.settings, pool.full_digests.usage, pool.ballot_epoch.value(),
+                          pool.storage.revision,      pool.storage.digest,     pool.storage.identity,
+                          pool.storage.filter};
   }
   return std::bit_cast<ccm::AgentExtensionLayout>(layout);
 }

@@ -11,6 +11,7 @@
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/fence_timing.h"
 #include "agent/core/model/model.h"
+#include "agent/core/model/storage_identity.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/ids.h"
 #include "ccm/wire/status_page.h"
@@ -78,6 +79,7 @@ struct PartnerPool {
   PublishedCopy copy{};
   std::optional<FullDigests> full_digests{};  // this and the next field are from the extension
   Epoch ballot_epoch{};
+  std::optional<StorageSummary> storage{};  // empty before 0.6.0
 };
 
 PoolOwner owner_in(const ccm::PoolEntryLayout& entry);
@@ -118,6 +120,7 @@ struct PartnerView {
   bool bound_by_witness = false;  // the promise of CopyLeases
   bool has_extension = false;     // false before hapair 0.5.0
   PublishedLease lease{};
+  bool storage_saved = false;  // it is not writing its storage records
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -149,6 +152,7 @@ struct PublishedPool {
   PublishedCopy copy{};  // must be empty for a partner that does not replicate, or it would reject the status
   FullDigests full_digests{};
   Epoch ballot_epoch{};
+  StorageSummary storage{};
   bool operator==(const PublishedPool&) const = default;
 };
 
@@ -172,6 +176,7 @@ struct PublishedView {
   bool replicates = false;
   bool bound_by_witness = false;
   PublishedLease lease{};
+  bool storage_saved = false;
   bool operator==(const PublishedView&) const = default;
 };
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "agent/core/model/model.h"
+#include "agent/core/model/storage_identity.h"
 
 namespace hapair::agent {
 
@@ -23,7 +24,8 @@ struct ResourcePlan {
   int restarts = 3;              // allowed until the count expires or the pool is started again
   std::uint64_t definition = 0;  // a hash of the type and the parameters that need a restart
   ResourceRole role = ResourceRole::other;
-  std::uint64_t live_settings = 0;  // a hash of the parameters that another start applies while it runs
+  std::uint64_t live_settings = 0;     // a hash of the parameters that another start applies while it runs
+  std::vector<StorageName> storage{};  // what it starts from
 };
 
 struct SequenceLimits {

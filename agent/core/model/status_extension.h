@@ -11,13 +11,17 @@
 
 namespace hapair::agent {
 
-inline constexpr std::uint16_t kExtensionVersion = 1;
+inline constexpr std::uint16_t kExtensionVersion = 2;
 
 struct PoolExtensionLayout {
   std::uint64_t settings_digest;
   std::uint64_t usage_digest;
   std::uint64_t ballot_epoch;  // the publisher's highest ballot on the witness
-  std::array<std::uint64_t, 3> zero;
+  // The StorageSummary, with kStorageRecords.
+  std::uint64_t storage_revision;
+  std::uint32_t storage_digest;
+  std::uint32_t storage_identity;
+  std::uint64_t storage_filter;
 };
 static_assert(sizeof(PoolExtensionLayout) == 48);
 
@@ -26,6 +30,8 @@ struct StatusExtensionLayout {
   static constexpr std::uint16_t kLeaseBound = 2;
   static constexpr std::uint16_t kLeaseArmed = 4;
   static constexpr std::uint16_t kWantsAcknowledgment = 8;
+  static constexpr std::uint16_t kStorageRecords = 16;  // since version 2
+  static constexpr std::uint16_t kStorageSaved = 32;
 
   std::uint16_t version;  // 0: there is no extension
   std::uint16_t flags;

@@ -16,7 +16,9 @@
 #include "agent/core/partner/partner_ownership.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/partner/publisher.h"
+#include "agent/core/partner/storage_records.h"
 #include "agent/core/pool/pool_machine.h"
+#include "agent/core/pool/storage_sighting.h"
 #include "heartbeat/local_health.h"
 
 namespace hapair::agent {
@@ -28,6 +30,9 @@ struct PairState {
 
   [[nodiscard]] bool partner_can_take(PoolIndex pool) const {
     return partner.can_take(pool) && copies.partner_eligible(pool);
+  }
+  [[nodiscard]] bool partner_serves(PoolIndex pool) const {
+    return partner.responds() && partner.pool(pool) != nullptr && partner.pool(pool)->state == PoolState::serving;
   }
   // As in an outage of the array. A stop would then only turn the clients' wait into errors.
   [[nodiscard]] bool no_node_could_start(PoolIndex pool) const {
@@ -55,6 +60,8 @@ struct PairState {
   DiskContact contact{out, partner};
   PartnerOwnership ownership{config, store, partner};
   Publisher publisher{config, out, lifecycle, store, partner, contact};
+  StorageRecords storage_records{config, out, store, partner};
+  std::vector<StorageSighting> sightings = std::vector<StorageSighting>(config.pools.size());
   Pools pools = make_pools(config, out, store);  // only PoolDriver changes them
 };
 

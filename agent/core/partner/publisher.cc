@@ -13,7 +13,7 @@ Publisher::Publisher(const EngineConfig& config, Outbox& out, const Lifecycle& l
 
 // A status that only acknowledges the partner's is published only on request, to avoid an endless exchange.
 void Publisher::update(Instant now, PublishedView view) {
-  view.faults = faults_;
+  view.faults = faults();
   const std::optional<PartnerView>& theirs = partner_.view();
   const bool reliable = theirs && !store_.doubtful();
   const bool unheard = contact_.lost(now);

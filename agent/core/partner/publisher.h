@@ -24,8 +24,14 @@ class Publisher {
   void reset(PublishedView view) { shown_ = std::move(view); }
   void update(Instant now, PublishedView view);
   void set_faults(NodeFaults faults) { faults_ = faults; }
-  [[nodiscard]] std::uint16_t node_faults() const { return faults_.node; }
-  [[nodiscard]] bool unready(PoolIndex pool) const { return (faults_.unready >> pool & 1U) != 0; }
+  // The engine finds these itself.
+  void set_storage_faults(NodeFaults faults) { storage_faults_ = faults; }
+  [[nodiscard]] NodeFaults faults() const {
+    return {static_cast<std::uint16_t>(faults_.node | storage_faults_.node),
+            static_cast<std::uint16_t>(faults_.unready | storage_faults_.unready)};
+  }
+  [[nodiscard]] std::uint16_t node_faults() const { return faults().node; }
+  [[nodiscard]] bool unready(PoolIndex pool) const { return (faults().unready >> pool & 1U) != 0; }
   // The next update publishes even if the status is the same.
   void republish() { forced_ = true; }
   // `unknown` keeps the current phase.
@@ -47,6 +53,7 @@ class Publisher {
   const DiskContact& contact_;
   PublishedView shown_;
   NodeFaults faults_;
+  NodeFaults storage_faults_;
   bool forced_ = false;
   std::uint64_t serial_ = 1;
   std::uint64_t acknowledged_serial_ = 0;

@@ -44,6 +44,7 @@ bool PacemakerPlacement::supports(OperatorCommand::Kind command) const {
       return false;
     case OperatorCommand::Kind::allow:
     case OperatorCommand::Kind::reset_record:
+    case OperatorCommand::Kind::accept_storage:
     case OperatorCommand::Kind::promote:
     case OperatorCommand::Kind::demote:
       return true;

@@ -351,7 +351,6 @@ bool PoolMachine::reservation_failed() const {
 }
 
 DiskCare PoolMachine::disk_care(ResourceAction action) const {
-  if (action == ResourceAction::monitor) return DiskCare::none;
   if (action == ResourceAction::start)
     return permit_ && permit_->kind() == PermitKind::held ? DiskCare::partner_may_serve : DiskCare::none;
   if (in(PoolState::stopping) && stop_cause_ == StopCause::superseded) return DiskCare::partner_may_serve;
@@ -360,10 +359,35 @@ DiskCare PoolMachine::disk_care(ResourceAction action) const {
   return store_.wanted().pair.signs_tested ? DiskCare::partner_may_serve : DiskCare::keep_fence;
 }
 
+void PoolMachine::run_action(Instant now, const RunAction& run) {
+  const ResourceId id{index_, run.resource};
+  if (run.action == ResourceAction::monitor) {
+    out_.send(RunResource::monitor(id, run.timeout));
+  } else if (run.action == ResourceAction::stop) {
+    out_.send(RunResource::stop(id, run.timeout, disk_care(run.action)));
+  } else if (const auto proof = StorageProof::from_plan(config_.pools[index_])) {
+    out_.send(proof->start(id, run.timeout, disk_care(run.action)));
+  } else {
+    waiting_starts_.push_back({run.resource, run.timeout, now});
+  }
+}
+
+void PoolMachine::release_start(std::size_t resource, const StorageProof& proof, bool late) {
+  const auto start = std::ranges::find(waiting_starts_, resource, &WaitingStart::resource);
+  out_.send(proof.start({index_, resource}, start->timeout,
+                        late ? DiskCare::partner_may_serve : disk_care(ResourceAction::start)));
+  waiting_starts_.erase(start);
+}
+
+std::optional<PoolEvent> PoolMachine::withdraw_start(Instant now, std::size_t resource, const std::string& refusal) {
+  std::erase_if(waiting_starts_, [resource](const WaitingStart& start) { return start.resource == resource; });
+  if (!refusal.empty() && in(PoolState::serving)) open_decision(now, out_.new_decision());
+  return apply(now, sequence_.withdraw_start(now, resource, refusal));
+}
+
 std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Output& output) {
   for (const std::size_t resource : output.hurried) out_.send(HurryAction{{index_, resource}});
-  for (const RunAction& run : output.runs)
-    out_.send(RunResource{{index_, run.resource}, run.action, run.timeout, disk_care(run.action)});
+  for (const RunAction& run : output.runs) run_action(now, run);
   for (const ResourceNote& note : output.notes) {
     if (note.kind == ResourceNote::Kind::unusable && !failures_.marked()) failures_.defer(now, config_.policy);
     out_.log(now, index_, decision_,
@@ -382,7 +406,7 @@ std::optional<PoolEvent> PoolMachine::apply(Instant now, const PoolSequence::Out
 
 void PoolMachine::check_storage(StorageCheck::Purpose purpose) {
   if (!config_.pools[index_].has_storage) return;
-  out_.send(CheckStorage{index_, storage_.begin(purpose), purpose == StorageCheck::Purpose::reload});
+  out_.send(CheckStorage{index_, storage_.begin(purpose), purpose == StorageCheck::Purpose::reload, foreign_storage_});
 }
 
 std::optional<PoolEvent> PoolMachine::on_storage_checked(Instant now, const StorageChecked& result) {

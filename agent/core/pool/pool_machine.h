@@ -17,6 +17,7 @@
 #include "agent/core/model/wakeup.h"
 #include "agent/core/ownership/ownership_store.h"
 #include "agent/core/ownership/permit.h"
+#include "agent/core/ownership/storage_proof.h"
 #include "agent/core/pool/pool_failures.h"
 #include "agent/core/pool/pool_sequence.h"
 #include "agent/core/pool/storage_check.h"
@@ -103,6 +104,13 @@ struct Trigger {
   std::optional<TakeoverPermit> permit{};  // required for a row into `acquiring`
 };
 
+// A start that the sequence has asked for, and that has no StorageProof yet.
+struct WaitingStart {
+  std::size_t resource = 0;
+  Duration timeout{};
+  Instant since;
+};
+
 class PoolMachine {
  public:
   PoolMachine(const EngineConfig& config, Outbox& out, OwnershipStore& store, PoolIndex index);
@@ -119,6 +127,10 @@ class PoolMachine {
   std::optional<PoolEvent> on_action_done(Instant now, const ActionDone& done);
   std::optional<PoolEvent> on_storage_checked(Instant now, const StorageChecked& result);
   void check_storage(StorageCheck::Purpose purpose);
+  // These end a waiting start. `late`: it has waited for a disk, so the partner may have taken the pool meanwhile.
+  void release_start(std::size_t resource, const StorageProof& proof, bool late);
+  std::optional<PoolEvent> withdraw_start(Instant now, std::size_t resource, const std::string& refusal);
+  void set_foreign_storage(std::vector<StorageKey> keys) { foreign_storage_ = std::move(keys); }
   // Replaces run_entry_actions() in `starting` when a start would not be safe. Fails the start.
   PoolEvent refuse_start(std::string why);
   void inspect(Instant now, std::size_t resource) { apply(now, sequence_.inspect(now, resource)); }
@@ -230,6 +242,10 @@ class PoolMachine {
   // True if this hapaird started or adopted the running resources.
   [[nodiscard]] bool has_permit() const { return permit_.has_value(); }
   [[nodiscard]] bool taken_by_fence() const { return permit_ && permit_->kind() == PermitKind::fenced; }
+  [[nodiscard]] bool taken_from_absent_partner() const {
+    return permit_ && permit_->kind() != PermitKind::held && permit_->kind() != PermitKind::released;
+  }
+  [[nodiscard]] const std::vector<WaitingStart>& waiting_starts() const { return waiting_starts_; }
   [[nodiscard]] bool takeover_refused() const { return takeover_refused_; }
   // failed_here() or takeover_refused() is the state disk's fault, and ends when a write succeeds.
   [[nodiscard]] bool disk_refused() const { return disk_refused_; }
@@ -242,6 +258,7 @@ class PoolMachine {
   void change_state(Instant now, const Transition& row, const PoolFacts& facts);
   void enter(Instant now, const Transition& row, const PoolFacts& facts);
   std::optional<PoolEvent> apply(Instant now, const PoolSequence::Output& output);
+  void run_action(Instant now, const RunAction& run);
   [[nodiscard]] DiskCare disk_care(ResourceAction action) const;
   [[nodiscard]] bool reservation_failed() const;
   bool take_write(std::uint64_t generation);
@@ -263,6 +280,8 @@ class PoolMachine {
   bool served_ = false;  // the pool has served since this node last acquired it
   bool partner_unmounted_ = false;
   StorageCheck storage_;
+  std::vector<WaitingStart> waiting_starts_;
+  std::vector<StorageKey> foreign_storage_;
   std::string failure_;  // a failure that no single resource caused
   Claim claim_;
   StopCause stop_cause_ = StopCause::none;

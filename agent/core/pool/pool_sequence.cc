@@ -282,6 +282,28 @@ PoolSequence::Output PoolSequence::done(Instant now, std::size_t resource, Resou
   return out;
 }
 
+PoolSequence::Output PoolSequence::withdraw_start(Instant now, std::size_t resource, const std::string& refusal) {
+  Output out;
+  Entry& entry = entries_[resource];
+  entry.status.busy.reset();
+  --changes_;
+  set_state(resource, entry.before_start, now);
+  entry.outdated = entry.before_start == ResourceState::running;
+  if (!refusal.empty() && goal_ == Goal::up && !failed_) {
+    const ActionResult result{.outcome = ActionOutcome::failed, .reason = refusal};
+    if (entry.trial) {
+      entry.parked = true;
+      fail_request(out, resource, ResourceAction::start, result);
+    } else {
+      fail(out, resource, ResourceAction::start, result,
+           announced_up_ ? SequenceOutcome::resource_lost : SequenceOutcome::start_failed);
+      failed_resource_.reset();  // a reservation that was not tried has not been lost
+    }
+  }
+  advance(out, now);
+  return out;
+}
+
 void PoolSequence::started(Output& out, Instant now, std::size_t resource, const ActionResult& result) {
   entries_[resource].untouched &= result.unusable;
   entries_[resource].stop_failed = false;
@@ -583,6 +605,7 @@ void PoolSequence::run(Output& out, Instant now, std::size_t resource, ResourceA
   switch (action) {
     case ResourceAction::start:
       entries_[resource].outdated = false;
+      entries_[resource].before_start = status.state;
       set_state(resource, ResourceState::starting, now);
       out.runs.push_back({resource, action, plan.start_timeout});
       return;

@@ -77,6 +77,8 @@ class PoolSequence {
   [[nodiscard]] bool addresses_barred() const { return addresses_barred_; }
   [[nodiscard]] bool addresses_down() const;
   Output done(Instant now, std::size_t resource, ResourceAction action, const ActionResult& result);
+  // Ends a start whose agent was not run, so that no stop follows it. Unless `refusal` is empty, the start fails.
+  Output withdraw_start(Instant now, std::size_t resource, const std::string& refusal);
 
   // An operator's requests. A stop that they cause never fails the pool: if it fails, everything is started again.
   // restart() needs steady().
@@ -142,6 +144,7 @@ class PoolSequence {
     Doubt doubt = Doubt::none;
     Instant monitor_due;
     bool outdated = false;  // its live settings have changed since its last start
+    ResourceState before_start = ResourceState::stopped;
 
     [[nodiscard]] bool needs_start() const { return outdated || status.state != ResourceState::running; }
   };

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "agent/core/messages/storage_messages.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/status/fence_advisor.h"
 #include "heartbeat/verdict.h"
@@ -133,6 +134,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
   // Publish only stored directives, as the partner assumes. If the disk is failing, publish the unstored ones too.
   const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
   published.standby = directives.standby;
+  published.storage_saved = view.storage_records.settled();
   published.pools.reserve(view.pools.size());
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     const PoolMachine& pool = view.pools[i];
@@ -163,6 +165,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
     entry.usage_digest = view.config.pools[i].usage_digest;
     entry.full_digests = view.config.pools[i].full_digests;
     entry.ballot_epoch = view.copy_leases.decided(i);
+    entry.storage = view.storage_records.summary(i);
     entry.leased = view.leases.offered(i) && record.leased && view.store.wanted(i).leased;
     entry.unleased = view.leases.cancelling(i);
     published.replicates |= view.copies.replicated(i);
@@ -186,6 +189,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
   const PoolDurable& record = view.store.durable(index);
   const PartnerPool* theirs = view.partner.responds() ? view.partner.pool(index) : nullptr;
   const bool under_node_lease = view.node_lease.binds(index) && pool.held_here();
+  const std::optional<StorageRefusal>& refusal = view.sightings[index].refusal;
   return {.state = pool.state(),
           .since = pool.since(),
           .owner = record.owner,
@@ -225,7 +229,8 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .partner_copy = view.copies.partners(index).state,
           .copy_eligible = view.copies.eligible(index),
           .writes_held = view.copies.held(index),
-          .witnessed = view.witness.available(index)};
+          .witnessed = view.witness.available(index),
+          .wrong_storage = refusal ? view.out.render(index, msg::WrongStorage{*refusal}) : NodeReason()};
 }
 
 bool standby_stored(const EngineState& view) {

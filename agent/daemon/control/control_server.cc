@@ -58,6 +58,7 @@ std::optional<OperatorCommand::Kind> operation_named(std::string_view action) {
                                                          {"pool-start", Kind::start_pool},
                                                          {"pool-move", Kind::move_pool},
                                                          {"pool-clear", Kind::clear_pool},
+                                                         {"pool-accept-storage", Kind::accept_storage},
                                                          {"pool-maintenance-on", Kind::maintain_pool},
                                                          {"pool-maintenance-off", Kind::resume_pool},
                                                          {"standby-on", Kind::standby_on},

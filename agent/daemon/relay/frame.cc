@@ -98,7 +98,7 @@ std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids
   RelayFrame frame{static_cast<RelayFrame::Kind>(header.kind), header.sequence, header.ticket, ""};
   const bool known = header.magic == kRelayMagic &&
                      (header.version == kSignedVersion || header.version == kEncryptedVersion) &&
-                     frame.kind >= RelayFrame::Kind::request && frame.kind <= RelayFrame::Kind::report;
+                     frame.kind >= RelayFrame::Kind::request && frame.kind <= RelayFrame::Kind::storage_records;
   if (!known || header.payload_bytes != bytes.size() - kRelayOverheadBytes) return std::nullopt;
   const auto opens = [&](const ccm::Key& key) {
     return header.version == kSignedVersion

@@ -2,7 +2,8 @@
 //
 //    0  magic "HAPRELAY", version u16, kind u16, payload length u32
 //   16  sequence u64, which rises with each frame of the sender's run; ticket u64
-//   32  the payload, a message of proto/control.proto, or connections (agent/types/address/connection.h)
+//   32  the payload, a message of proto/control.proto, connections (agent/types/address/connection.h), or
+//       storage records (agent/base/state/storage_format.h)
 //  end  MAC of the sender's run ID, the receiver's run ID and all bytes before
 //
 // Version 2 is encrypted with XChaCha20-Poly1305, whose additional data is the run IDs and the header.
@@ -26,7 +27,7 @@ inline constexpr std::size_t kMaxRelayPayloadBytes = std::size_t{8} << 20U;
 inline constexpr std::size_t kRelayOverheadBytes = 64;
 
 struct RelayFrame {
-  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3, report = 4 };
+  enum class Kind : std::uint16_t { request = 1, reply = 2, connections = 3, report = 4, storage_records = 5 };
   Kind kind = Kind::request;
   std::uint64_t sequence = 0;
   std::uint64_t ticket = 0;

@@ -78,6 +78,11 @@ bool Relay::send_report(const control::v1::NodeReport& report) {
   return want_port(2 * kReplyTimeout) && port_->idle() && send(RelayFrame::Kind::report, 0, report.SerializeAsString());
 }
 
+bool Relay::send_storage_records(std::string encoded) {
+  return want_port(2 * kReplyTimeout) && port_->idle() &&
+         send(RelayFrame::Kind::storage_records, 0, std::move(encoded));
+}
+
 void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts) {
   partner_decrypts_ = decrypts;
   if (std::exchange(partner_run_id_, run_id) != run_id) partner_sequence_ = 0;
@@ -116,6 +121,8 @@ void Relay::on_frame(const std::string& bytes) {
   partner_sequence_ = frame->sequence;
   if (frame->kind == RelayFrame::Kind::connections) {
     hooks_.connections(frame->payload);
+  } else if (frame->kind == RelayFrame::Kind::storage_records) {
+    hooks_.storage_records(frame->payload);
   } else if (frame->kind == RelayFrame::Kind::report) {
     if (control::v1::NodeReport report; report.ParseFromString(frame->payload)) hooks_.report(report);
   } else if (frame->kind == RelayFrame::Kind::request) {

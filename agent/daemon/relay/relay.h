@@ -1,4 +1,5 @@
-// Passes control requests between the two hapairds over a CCM port. No decision depends on it.
+// Passes control requests, reports and storage records between the two hapairds over a CCM port. No takeover waits for
+// it.
 //
 // The port exists only while it is needed, so a healthy pair without `address` resources uses none of ccmd's ports. A
 // node that has a request says so in its status (NodeField::relay_wanted), and the partner then opens its end.
@@ -30,6 +31,7 @@ class Relay {
     std::function<void()> wanted_changed;
     std::function<void(std::string_view)> connections;  // receives the partner's list of client connections
     std::function<void(const control::v1::NodeReport&)> report;
+    std::function<void(std::string_view)> storage_records;
   };
 
   // The references must outlive this. `run_id` identifies this run of hapaird.
@@ -40,6 +42,7 @@ class Relay {
   // Returns false if nothing was sent, as when the port is busy or down. Each call keeps the port open for a minute.
   bool send_connections(std::optional<std::string> encoded);
   bool send_report(const control::v1::NodeReport& report);
+  bool send_storage_records(std::string encoded);
   // Call with the values from the partner's authenticated status.
   void on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }

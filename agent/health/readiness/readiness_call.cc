@@ -97,11 +97,11 @@ Readiness readiness_in(const ProcessResult& result) {
   if (result.end == ProcessResult::End::timed_out && !reading.empty()) {
     found.gaps.push_back({true, reading + " does not answer", kRepairPath});
   } else if (result.end == ProcessResult::End::timed_out) {
-    found.gaps.push_back({false, "a program or user database that its start needs does not answer",
+    found.gaps.push_back({true, "a program or user database that its start needs does not answer",
                           "find what waits below hapaird with ps axf"});
   } else if (!result.succeeded()) {
     found.gaps.push_back(
-        {false, "its disks and programs could not be checked: " + objection_of(result, "hapaird"), "", "hapair check"});
+        {true, "its disks and programs could not be checked: " + objection_of(result, "hapaird"), "", "hapair check"});
   }
   return found;
 }

@@ -29,6 +29,9 @@ class DrbdLayer final : public StorageLayer {
     return found;
   }
 
+  // Each node has a disk of its own, and DRBD compares their UUIDs.
+  std::optional<StorageIdentity> identify(const MemberSearch&) const override { return std::nullopt; }
+
   // Each node keeps its own disk attached.
   std::optional<std::string> holder(const std::string&, Resolver&) const override { return std::nullopt; }
 

@@ -2,18 +2,13 @@
 #pragma once
 
 #include <string>
+#include "agent/storage/superblock.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::files {
 
-struct Superblock {
-  std::string type{};
-  std::string uuid{};
-  std::string member_uuid{};  // of one disk of Btrfs
-  bool operator==(const Superblock&) const = default;
-};
-// Empty if the device has no file system that can be read.
-Superblock read_superblock(const std::string& device);
+using agent::read_superblock;
+using agent::Superblock;
 
 std::string folder_problem(const std::string& point);
 // Lets the kernel load the file system's module, and parse the options.

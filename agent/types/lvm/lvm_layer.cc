@@ -1,5 +1,7 @@
 // Volume groups as a storage layer.
 #include <algorithm>
+#include "agent/base/os/text.h"
+#include "agent/storage/identification.h"
 #include "agent/storage/layer.h"
 #include "agent/types/lvm/lvm_command.h"
 
@@ -55,6 +57,23 @@ class LvmLayer final : public StorageLayer {
       found.gap = "a disk of the volume group " + search.name + " is missing on this node";
     found.needs_all =
         search.detail.empty() || (search.detail == "degraded" && !found.gap.empty() && lacks_plain_volume(search));
+    return found;
+  }
+
+  // The name may be that of one volume. Pools that share a group under lvmlockd then have different storage.
+  std::optional<StorageIdentity> identify(const MemberSearch& search) const override {
+    constexpr std::size_t kFields = 5;
+    const std::string group = search.name.substr(0, search.name.find('/'));
+    const auto output = search.ask_all_disks(lvm_report("pvs", "vg_name,pv_name,vg_uuid,pv_uuid,vg_seqno"));
+    StorageIdentity found;
+    for (const auto& row : rows_in(output.value_or(""), '|')) {
+      if (row.size() != kFields || row[0] != group) continue;
+      const std::string uuid = row[2] + search.name.substr(group.size());
+      if (!found.layer.empty() && found.layer != uuid) return std::nullopt;
+      found.layer = uuid;
+      found.generation = parse_number<std::uint64_t>(row[4]).value_or(0);
+      if (const auto device = BlockDevice::at(row[1])) found.parts.push_back(part_on(*device, row[3]));
+    }
     return found;
   }
 

@@ -1,5 +1,9 @@
 // md arrays as a storage layer.
+#include <algorithm>
+#include <map>
+#include "agent/base/os/text.h"
 #include "agent/storage/disk_layers.h"
+#include "agent/storage/identification.h"
 #include "agent/storage/layer.h"
 #include "agent/types/other/md_output.h"
 #include "ccm/base/fd.h"
@@ -33,6 +37,24 @@ class MdLayer final : public StorageLayer {
     members.only_absent = members.devices.empty() || !lists_all_members(search.ask(examine).value_or(""));
     if (members.only_absent) members.gap = "a disk of " + array + " is missing on this node, or is not a SCSI disk";
     return members;
+  }
+
+  // An assembled array may take its last event back when it becomes clean.
+  std::optional<StorageIdentity> identify(const MemberSearch& search) const override {
+    const auto array = BlockDevice::at(search.name);
+    const std::uint64_t provisional = array && is_assembled_array(*array) ? 1 : 0;
+    StorageIdentity found;
+    for (const BlockDevice& member : members(search).devices) {
+      const auto pairs =
+          pairs_in(search.ask({"mdadm", "--examine", "--export", member.display_name()}).value_or(""), '=');
+      std::map<std::string, std::string> fields(pairs.begin(), pairs.end());
+      if (!fields.contains("MD_UUID")) continue;
+      const std::uint64_t events = parse_number<std::uint64_t>(fields["MD_EVENTS"]).value_or(0);
+      found.layer = fields["MD_UUID"];
+      found.generation = std::max(found.generation, events - std::min(events, provisional));
+      found.parts.push_back(part_on(member, fields["MD_DEV_UUID"]));
+    }
+    return found;
   }
 
   std::optional<std::string> holder(const std::string& name, Resolver& resolver) const override {

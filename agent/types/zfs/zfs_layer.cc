@@ -1,6 +1,7 @@
 // ZFS pools as a storage layer.
 #include <fmt/core.h>
 #include "agent/storage/layer.h"
+#include "agent/types/zfs/zfs_identity.h"
 #include "agent/types/zfs/zfs_members.h"
 #include "agent/types/zfs/zfs_output.h"
 
@@ -28,6 +29,9 @@ class ZfsLayer final : public StorageLayer {
   using StorageLayer::StorageLayer;
 
   Members members(const MemberSearch& search) const override { return zfs_members(search); }
+  std::optional<StorageIdentity> identify(const MemberSearch& search) const override {
+    return identify_zfs_pool(search);
+  }
 
   std::optional<std::string> holder(const std::string& name, Resolver&) const override {
     if (is_zfs_pool_imported(name)) return "the ZFS pool " + name + " is imported";

@@ -20,6 +20,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr const char* kZfsStatistics = "/proc/spl/kstat/zfs/";
+constexpr const char* kStaleMarks = "/var/lib/hapair-zfs/";
 
 // Rereads partition tables, because only the node that ran `zpool add` or `zpool replace` sees the partitions that ZFS
 // created. The kernel refuses the reread for a disk that is in use.
@@ -77,14 +78,13 @@ LabelledPool read_labels(const MemberSearch& search, const std::vector<Signature
 
 // Updates the record, and returns whether the pool with this GUID is in it.
 bool record_if_stale(const MemberSearch& search, const std::string& guid) {
-  constexpr const char* kFolder = "/var/lib/hapair-zfs/";
-  const std::string mark = kFolder + search.name + "@" + guid + ".stale";
+  const std::string mark = stale_zfs_mark(search.name, guid);
   if (search.served_identity.empty()) return path_exists(mark);
   if (guid == search.served_identity) {
     ::unlink(mark.c_str());
     return false;
   }
-  ::mkdir(kFolder, 0755);
+  ::mkdir(kStaleMarks, 0755);
   if (!path_exists(mark)) std::ignore = replace_file(mark, "", Durability::on_disk);
   return true;
 }
@@ -135,6 +135,12 @@ Members members_of_imported(const MemberSearch& search) {
 
 // The pool's folder can outlive an export, with the statistics of a volume that udev had open.
 bool is_zfs_pool_imported(const std::string& pool) { return path_exists(kZfsStatistics + pool + "/state"); }
+
+std::string imported_zfs_guid(const std::string& pool) { return value_in(kZfsStatistics + pool + "/guid"); }
+
+std::string stale_zfs_mark(const std::string& pool, const std::string& guid) {
+  return kStaleMarks + pool + "@" + guid + ".stale";
+}
 
 std::vector<std::string> vdev_list_command(const std::string& pool) {
   return {"zpool", "list", "-H", "-P", "-v", "-o", "name", "--", pool};

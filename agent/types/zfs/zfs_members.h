@@ -6,6 +6,10 @@
 namespace hapair::agent {
 
 bool is_zfs_pool_imported(const std::string& pool);
+// Empty if it is not imported.
+std::string imported_zfs_guid(const std::string& pool);
+// This file exists if the pool with that GUID is an old namesake.
+std::string stale_zfs_mark(const std::string& pool, const std::string& guid);
 std::vector<std::string> vdev_list_command(const std::string& pool);
 std::vector<std::string> key_list_command(const std::string& pool);
 // It records each other pool of that name while the partner serves one. The resource agent never imports those.

@@ -37,6 +37,9 @@ class Zfs final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {}; }
+  std::string search_settings(const ResourceConfig& resource) const override {
+    return resource.parameter("importargs");
+  }
   void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {
     // With -d, the pool may be in files or in devices that are not scanned.
     if (!resource.parameter("importargs").contains("-d"))

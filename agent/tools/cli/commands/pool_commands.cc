@@ -1,6 +1,7 @@
 // `hapair pool` and `hapair standby`.
 #include <memory>
 
+#include "agent/core/model/event_kinds.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/commands/definitions.h"
@@ -65,6 +66,25 @@ Exit move_pool(const Common& common, const OperationOptions& options) {
   return run_operation(common, "pool-move", options, wait);
 }
 
+// The answer comes when hapaird has read the disks, so this always waits.
+Exit accept_storage(const Common& common, OperationOptions options) {
+  const Wait wait = [](const Common& same, const control::v1::CommandReply& answer) {
+    control::v1::Request request;
+    request.mutable_records()->set_decision(answer.decision());
+    return poll_until(same, [&](const StatusReply&) -> Judgement {
+      const auto reply = ask(same, request);
+      if (!reply) return Outcome{false, reply.error().text};
+      for (const control::v1::RecordEntry& record : reply->records().records()) {
+        const bool accepted = record.kind() == event_kind::kStorageAccepted;
+        if (accepted || record.kind() == event_kind::kStorageNotAccepted) return Outcome{accepted, record.text()};
+      }
+      return std::nullopt;
+    });
+  };
+  options.wait = true;
+  return run_operation(common, "pool-accept-storage", options, wait);
+}
+
 void add_wait(arguments::Command command, OperationOptions& options) {
   command.add_flag("--wait", options.wait, "wait for the outcome, and fail if it does not succeed");
 }
@@ -108,6 +128,15 @@ void add_pool(CommandLine& line) {
   given->hold.add_to(move);
   add("clear", {.what = "let a moved pool return to its home node", .example = "hapair pool clear pool-a"},
       [&line, given, stored] { return operate(line.common(), "pool-clear", *given, stored); });
+  line.add(
+          "accept-storage",
+          {.what = "record that a pool's storage was replaced on purpose",
+           .example = "hapair pool accept-storage pool-a",
+           .notes = "From now on, both nodes start the pool only on the storage that this node sees."},
+          [&line, given] { return accept_storage(line.common(), *given); }, group)
+      .add_option("pool", given->pool, "the pool's name")
+      .type_name("POOL")
+      .required();
   arguments::Command maintenance =
       add("maintenance",
           {.what = "stop or resume monitoring, moving and taking over one pool",

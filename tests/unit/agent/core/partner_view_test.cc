@@ -199,11 +199,15 @@ TEST(StatusExtension, HasFixedBytesAndIsAbsentFromAnOlderPartner) {
   view.lease = {.offered = true, .armed = true};
   view.pools[1].full_digests = {0x1122334455667788, 0x99aabbccddeeff00};
   view.pools[1].ballot_epoch = Epoch(9);
+  view.pools[1].storage = {.revision = 3, .digest = 4, .identity = 5, .filter = 6};
   ccm::AgentExtensionLayout expected{};
-  expected.words[0] = 0x0005'0001;
+  expected.words[0] = 0x0015'0002;
   expected.words[38] = 0x1122334455667788;
   expected.words[39] = 0x99aabbccddeeff00;
   expected.words[40] = 9;
+  expected.words[41] = 3;
+  expected.words[42] = 0x5'0000'0004;
+  expected.words[43] = 6;
   EXPECT_EQ(write_extension(view), expected);
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
   EXPECT_FALSE(read_block(block, kPools).value().has_extension);
@@ -214,6 +218,9 @@ TEST(StatusExtension, HasFixedBytesAndIsAbsentFromAnOlderPartner) {
   EXPECT_EQ(read.lease, view.lease);
   EXPECT_EQ(read.pools[0].full_digests, view.pools[1].full_digests);
   EXPECT_EQ(read.pools[0].ballot_epoch, Epoch(9));
+  EXPECT_EQ(read.pools[0].storage, view.pools[1].storage);
+  expected.words[0] = 0x0005'0001;  // 0.5.0
+  EXPECT_FALSE(read_block(block, {kPools[1]}, expected).value().pools[0].storage);
   expected.words[40] = UINT64_MAX;
   EXPECT_FALSE(read_block(block, kPools, expected));
 }

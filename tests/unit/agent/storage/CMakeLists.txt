@@ -1,1 +1,1 @@
-hapair_test(test_agent_storage SOURCES tool_output_test.cc tool_reports_test.cc LINKS hapair_agent_storage)
+hapair_test(test_agent_storage SOURCES tool_output_test.cc tool_reports_test.cc zfs_label_test.cc LINKS hapair_agent_storage)
