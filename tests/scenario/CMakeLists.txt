@@ -8,6 +8,7 @@ hapair_library(hapair_test_world UNITY OPTIMISED
           world_signs.cc reserved_disks.cc schedule_signs.cc world_truth.cc configuration.cc fence_room.cc advice.cc schedule_room.cc checker_loops.cc checker_survivor.cc
           pacemaker_model.cc schedule.cc schedule_bad_writes.cc schedule_cluster.cc schedule_draw.cc schedule_notices.cc schedule_quorum.cc schedule_rails.cc
           schedule_disks.cc schedule_operations.cc schedule_rare.cc schedule_tolerance.cc schedule_troubles.cc
+          physical_disks.cc world_identities.cc schedule_identities.cc checker_right_disk.cc
           judge.cc history.cc service_demand.cc schedule_repair.cc checker_returning_partner.cc
           checker_block_order.cc checker_one_owner.cc checker_epochs.cc checker_faults.cc checker_fences.cc checker_ports.cc
           checker_one_writer.cc checker_operations.cc checker_resource_order.cc checker_sessions.cc checker_tolerance.cc

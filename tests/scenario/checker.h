@@ -64,6 +64,7 @@ std::unique_ptr<Checker> consent_checker();
 std::unique_ptr<Checker> stays_off_checker();
 std::unique_ptr<Checker> one_owner_checker();       // no pool has resources started on both nodes
 std::unique_ptr<Checker> one_writer_checker();      // no disk is in use on both nodes
+std::unique_ptr<Checker> right_disk_checker();      // a pool starts only on the disk with its data
 std::unique_ptr<Checker> block_order_checker();     // what an engine is told of its partner never goes back in time
 std::unique_ptr<Checker> epoch_checker();           // durable before use, durable before visible, and only rises
 std::unique_ptr<Checker> fault_checker();           // no fault, no fence

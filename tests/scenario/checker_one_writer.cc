@@ -15,6 +15,7 @@ class OneWriter final : public Checker {
     if (action.action != agent::ResourceAction::start || world.fence_lied()) return;
     if (world.reserved_disks().refuses_start(node, action)) return;
     const DiskIndex disk = world.configuration(node).disk_of(action.resource);
+    check_other_names(world, node, action, disk);
     if (!world.writes_to(1 - node, disk) || world.reserved_disks().refuses_writes(1 - node, disk)) return;
     if (world.suspended(1 - node, disk)) {
       overtaken_.at(1 - node).at(disk) = true;
@@ -41,6 +42,18 @@ class OneWriter final : public Checker {
   }
 
  private:
+  // The partner may have the same physical disk in use under another pool's name.
+  static void check_other_names(World& world, NodeIndex node, const agent::RunResource& start, DiskIndex name) {
+    const PhysicalDisks& disks = world.physical_disks();
+    const PhysicalDisk disk = world.opens_by_name(start.resource) ? disks.named(node, name) : disks.opened(node, name);
+    for (DiskIndex theirs = 0; theirs < kAllPools; ++theirs) {
+      if (theirs == name || !world.writes_to(1 - node, theirs) || disks.opened(1 - node, theirs) != disk) continue;
+      world.violation(fmt::format("two writers: {} starts a resource of {} on the disk that {} uses for {}\n{}",
+                                  world.name(node), world.plan(start.resource.pool).name.view(), world.name(1 - node),
+                                  world.plan(theirs).name.view(), world.describe()));
+    }
+  }
+
   std::array<std::array<bool, kAllPools>, World::kNodes> overtaken_{};
 };
 

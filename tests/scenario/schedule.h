@@ -57,6 +57,8 @@ inline constexpr std::uint64_t kFirstCombinedSeed = 1'000'000'000'000;
 void add_combination(Plan& plan, std::uint64_t seed);
 // Replaces the events of some combinations by a long repair: one node stays dead while the other has troubles.
 void add_long_repair(Plan& plan, std::uint64_t seed);
+// Gives every seed disks with identities, and some combinations wrong ones.
+void add_disk_identities(Plan& plan, std::uint64_t seed);
 // The same, and where hours would pass it goes on as soon as all is well: many times as fast.
 Plan without_quiet(Plan plan);
 // What the seed drew besides the acts, in one line.

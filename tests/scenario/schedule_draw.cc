@@ -558,6 +558,7 @@ Plan draw_plan(std::uint64_t seed) {
   plan.options.earlier_leases = plan.options.policy.lease_arbiter != agent::LeaseArbiter::none && seed % 3 == 0;
   add_combination(plan, seed);
   add_long_repair(plan, seed);
+  add_disk_identities(plan, seed);
   return plan;
 }
 

@@ -366,6 +366,7 @@ void Script::reset_intervals() {
   options.reserved_pools[1] = reserves_second_pool_;
   options.without_signs = without_signs_;
   options.earlier_leases = earlier_leases_;
+  options.identifies_disks = identifies_disks_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
   world_ = std::make_unique<World>(options);
@@ -511,6 +512,12 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     collect(log);
     for (const Excuse excuse : excuses)
       log.push_back(fmt::format("  excused: {}", kExcuseNames.at(static_cast<std::size_t>(excuse))));
+    return {};
+  }
+  if (what == "with-disk-identities") {
+    // Before the first boot: the pools name their disks.
+    identifies_disks_ = true;
+    reset_intervals();
     return {};
   }
   if (what == "with-network") {
@@ -672,7 +679,7 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     return {};
   }
   if (what == "maintenance" || what == "disable" || what == "enable") return inhibit(*world_, *node, words);
-  if (what == "pool" || what == "standby" || what == "resource" || what == "reload")
+  if (what == "pool" || what == "standby" || what == "resource" || what == "reload" || what == "storage")
     return run_operation(*world_, *node, words);
   if (what == "confirm-down") return confirm_down(*world_, *node, words);
   if (what == "fence-answers") return set_fence(*world_, *node, words);

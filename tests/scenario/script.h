@@ -40,6 +40,7 @@ class Script {
   bool reserves_first_pool_ = false;
   bool reserves_second_pool_ = false;
   bool earlier_leases_ = false;
+  bool identifies_disks_ = false;
   bool corosync_ = false;
   Duration device_slack_{};
   std::size_t mailbox_disks_ = 0;

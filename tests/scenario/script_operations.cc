@@ -30,6 +30,30 @@ std::expected<void, std::string> run_reload(World& world, NodeIndex node, const 
   return {};
 }
 
+// storage b clone pool-a
+std::expected<void, std::string> change_storage(World& world, NodeIndex node, const std::vector<std::string>& words) {
+  static const std::map<std::string, Miswiring> miswirings = {{"swapped", Miswiring::swapped},
+                                                              {"clone", Miswiring::clone},
+                                                              {"replaced", Miswiring::replaced},
+                                                              {"stale", Miswiring::stale}};
+  const agent::PoolIndex pool = pool_named(words[3]);
+  if (const auto how = miswirings.find(words[2]); how != miswirings.end()) {
+    world.physical_disks().miswire(node, pool, how->second);
+    world.fault();
+  } else if (words[2] == "new-disk") {
+    world.physical_disks().connect_new_disk(pool);
+  } else if (words[2] == "new-member") {
+    world.physical_disks().replace_member();
+  } else if (words[2] == "repaired") {
+    world.repair_names(node);
+  } else if (words[2] == "record-damaged") {
+    world.corrupt_storage_records(node);
+  } else {
+    return std::unexpected("swapped, clone, replaced, stale, new-disk, new-member, repaired or record-damaged");
+  }
+  return {};
+}
+
 }  // namespace
 
 std::expected<void, std::string> run_operation(World& world, NodeIndex node, std::vector<std::string> words) {
@@ -37,6 +61,7 @@ std::expected<void, std::string> run_operation(World& world, NodeIndex node, std
                                                     {"pool start", Kind::start_pool},
                                                     {"pool move", Kind::move_pool},
                                                     {"pool clear", Kind::clear_pool},
+                                                    {"pool accept-storage", Kind::accept_storage},
                                                     {"pool maintenance on", Kind::maintain_pool},
                                                     {"pool maintenance off", Kind::resume_pool},
                                                     {"standby on", Kind::standby_on},
@@ -45,6 +70,7 @@ std::expected<void, std::string> run_operation(World& world, NodeIndex node, std
                                                     {"resource cleanup", Kind::cleanup_resource}};
   words.resize(5);
   if (words[0] == "reload") return run_reload(world, node, words);
+  if (words[0] == "storage") return change_storage(world, node, words);
   const auto kind = kinds.find(words[0] + " " + words[2] + (words[2] == "maintenance" ? " " + words[4] : ""));
   if (kind == kinds.end()) return std::unexpected("no such operation");
   const agent::OperatorCommand command{.kind = kind->second,

@@ -92,6 +92,7 @@ World::World(const WorldOptions& options)
       each.monitor_timeout = seconds(20);
     }
   }
+  name_disks();
   if (!replicated_disks_.empty()) turn_copies();
   for (const agent::PoolIndex pool : {0UL, 1UL}) reserved_disks_.set_reservable(pool, options_.reserves(pool));
   if (options_.frozen_counters) reserved_disks_.freeze_counters();
@@ -100,6 +101,7 @@ World::World(const WorldOptions& options)
   }
   checkers_.push_back(one_owner_checker());
   checkers_.push_back(one_writer_checker());
+  checkers_.push_back(right_disk_checker());
   checkers_.push_back(old_mount_checker());
   checkers_.push_back(only_copy_checker());
   checkers_.push_back(consent_checker());
@@ -180,6 +182,7 @@ void World::run_next() {
 
 void World::check() {
   note_history();
+  note_storage_knowledge();
   if (!(taken_blindly_ || taken_alone_) || !in_touch() || !settled()) unsettled_at_ = now_;
   if (now_ - unsettled_at_ >= seconds(1)) taken_blindly_ = taken_alone_ = false;
   for (const auto& checker : checkers_) checker->after_event(*this);
@@ -444,6 +447,7 @@ void World::start_agent(NodeIndex index) {
   agent::Started started;
   started.boot_id = node.boot_id;
   started.memory = node.memory;
+  started.storage = node.storage_records;
   if (node.record_corrupt) {
     started.record_problem = "state: the checksum does not match";
   } else {
@@ -624,6 +628,7 @@ void World::repair_everything() {
     node.mailbox_lost = {};
     node.agents_lie = false;
     free_disks(i);
+    repair_names(i);
     go_on_booting(i);
     start_client(i);
     if (node.ccm && node.ccm->storage) set_storage(i, false);

@@ -36,6 +36,7 @@
 #include "tests/scenario/judge.h"
 #include "tests/scenario/leap_clock.h"
 #include "tests/scenario/pacemaker_model.h"
+#include "tests/scenario/physical_disks.h"
 #include "tests/scenario/replicated_disk.h"
 #include "tests/scenario/reserved_disks.h"
 
@@ -93,6 +94,7 @@ struct WorldOptions {
   std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
   std::array<bool, 2> reserved_pools{};  // if none is, all are with Wiring::bmc_then_disks; the first resource reserves
   bool homes_swapped = false;
+  bool identifies_disks = false;  // the pools name their disks (physical_disks.h)
 
   [[nodiscard]] bool reserves(agent::PoolIndex pool) const {
     const bool all = room.wiring == Wiring::bmc_then_disks && !reserved_pools[0] && !reserved_pools[1];
@@ -185,6 +187,13 @@ class World {
   // Its stops report success, but leave the disks in use.
   void set_agent_lies(NodeIndex node, bool lies);
   void free_disks(NodeIndex node);
+  // These are ignored until both nodes can know the pool's storage, and while the node starts the pool.
+  void miswire(NodeIndex node, agent::PoolIndex pool, Miswiring how);
+  void replace_mirror_member();
+  bool connect_new_disk(agent::PoolIndex pool);  // only while the pool is stopped
+  void repair_names(NodeIndex node) { physical_disks_.repair(node); }
+  PhysicalDisks& physical_disks() { return physical_disks_; }
+  void corrupt_storage_records(NodeIndex node);
   void back_up_record(NodeIndex node);
   // Ignored while its hapaird runs.
   void restore_record(NodeIndex node);
@@ -270,6 +279,7 @@ class World {
   // Its copy holds every write, and no client can reach it.
   [[nodiscard]] bool suspended(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool writes_to(NodeIndex node, DiskIndex disk) const;
+  [[nodiscard]] bool opens_by_name(agent::ResourceId slot) const;
   [[nodiscard]] bool served_once(agent::PoolIndex pool) const;
   // Both agents run and agree who serves what, and nothing is on the way.
   [[nodiscard]] bool settled() const;
@@ -512,6 +522,7 @@ class World {
     std::optional<Instant> write_ends;             // of the last write that an agent began
     bool record_corrupt = false;
     agent::BootMemory memory;
+    std::expected<agent::StorageRecordSet, std::string> storage_records;
     bool record_reset = false;
     bool round_is_new = false;  // it has done nothing destructive yet
     bool disk_fails = false;
@@ -600,6 +611,20 @@ class World {
   [[nodiscard]] bool gives_disk_twice_unseen(NodeIndex node, const Editions& next) const;
   [[nodiscard]] bool started_on(NodeIndex node, DiskIndex disk) const;
   [[nodiscard]] bool has_holder(NodeIndex node, agent::PoolIndex pool) const;
+
+  // world_identities.cc
+  struct StorageKnowledge {
+    Instant unseen_at{};  // when the pool was last not served in front of both nodes
+    bool changed_quietly = false;
+    bool shared = false;
+  };
+  void name_disks();
+  bool act_on_identity(NodeIndex node, const agent::Command& command);
+  [[nodiscard]] agent::StorageIdentified identify(NodeIndex node, const agent::IdentifyStorage& look) const;
+  void note_storage_knowledge();
+  void on_storage_accepted(NodeIndex node, const PoolName& name);
+  [[nodiscard]] bool may_rewire(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool sees_right_disks(NodeIndex node) const;
 
   // world_troubles.cc
   void restart_in_place(NodeIndex node);
@@ -716,6 +741,8 @@ class World {
   std::array<Node, kNodes> nodes_;
   FenceRoom room_{*this, room_host(), options_.room, options_.policy.fences, options_.bmc, options_.fence_delays};
   ReservedDisks reserved_disks_;
+  PhysicalDisks physical_disks_;
+  std::array<StorageKnowledge, kThirdPool> storage_knowledge_{{{now_}, {now_}}};
   History history_;
   std::uint8_t mailbox_area_ = 7;
   std::vector<ReplicatedDisk> replicated_disks_;

@@ -339,13 +339,14 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   Node& node = nodes_[index];
   for (agent::Record& record : output.records) {
     taken_alone_ |= record.kind == "taken-alone";
+    if (record.kind == "storage-accepted") on_storage_accepted(index, record.pool);
     verify_quorum_wait(index, record);
     for (const auto& checker : checkers_) checker->on_record(*this, index, record);
     told_.push_back({index, std::move(record)});
   }
   if (output.reply) reply_ = std::move(output.reply);
   for (const agent::Command& command : output.commands) {
-    if (act_on_copy(index, command)) continue;
+    if (act_on_copy(index, command) || act_on_identity(index, command)) continue;
     if (const auto* action = std::get_if<agent::RunResource>(&command)) {
       act(index, *action);
     } else if (const auto* check = std::get_if<agent::CheckStorage>(&command)) {
@@ -451,6 +452,8 @@ void World::act(NodeIndex index, const agent::RunResource& asked) {
   Resource& resource = node.pools[action.resource.pool][action.resource.resource];
   const agent::ResourcePlan& plan = plans_[action.resource.pool].resources[action.resource.resource];
   resource.busy = action.action;
+  if (action.action == ResourceAction::start && opens_by_name(action.resource))
+    physical_disks_.on_opened(index, action.resource.pool);
   if (action.action == ResourceAction::start) history_.on_started(index, action.resource.pool, !powered(1 - index));
   if (action.action == ResourceAction::start && resource.state == RealState::stopped && !resource.missing) {
     resource.state = RealState::broken;

@@ -38,7 +38,8 @@ bool World::fit(NodeIndex index, agent::PoolIndex pool) const {
   const bool works = std::ranges::none_of(node.pools[pool], [](const Resource& resource) {
     return resource.missing || resource.fails != std::array<bool, 3>{} || resource.hangs != std::array<bool, 3>{};
   });
-  const bool has_data = pool >= replicated_disks_.size() || replicated_disks_[pool].complete(index);
+  const bool has_data = pool >= replicated_disks_.size() ? physical_disks_.is_right(index, pool)
+                                                         : replicated_disks_[pool].complete(index);
   return works && !node.agents_lie && !has_holder(index, pool) && cooperates(index) && !barred(index, pool) && has_data;
 }
 
@@ -194,7 +195,7 @@ std::optional<Situation> World::situation(NodeIndex index, agent::PoolIndex pool
       .fences_used_up = fences_used_up(index),
       .switch_answers = switch_answers,
       .switch_reads_off = switch_answers && !powered(other) && options_.policy.queries_power && room_.reads_off(index),
-      .disks_answer = options_.reserves(pool) && room_.disks_answer(index),
+      .disks_answer = options_.reserves(pool) && room_.disks_answer(index) && sees_right_disks(index),
       .signs_were_tested = history_.signs_tested(),
       .has_arbiter = has_arbiter,
       .arbiter_answers = reaches_arbiter(index) && (options_.corosync || options_.mailbox_beats),
