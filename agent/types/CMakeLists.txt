@@ -22,21 +22,21 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
 
 # The helper programs of the file servers and of the block targets.
 hapair_library(hapair_agent_files UNITY
-  SOURCES files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
+  SOURCES files/child.cc files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
           nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc nfs/nfs_versions.cc
-          smb/samba_config.cc smb/samba_rules.cc smb/smb_settings.cc
+          smb/included_shares.cc smb/samba_config.cc smb/samba_rules.cc smb/share_folders.cc smb/smb_include.cc smb/smb_settings.cc
   LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
-  SOURCES files/changes.cc files/child.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
+  SOURCES files/changes.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
           filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/mount_tree.cc filesystem/other_namespaces.cc
           nfs/client_records.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
-          smb/live_shares.cc smb/pool_accounts.cc smb/smb_include.cc smb/smb_server.cc smb/smb_users.cc
+          smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
           zfs/dataset_copies.cc
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_agent_superblock)

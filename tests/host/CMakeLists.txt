@@ -56,7 +56,8 @@ hapair_host_test(host.rules.running rules_test.py RunningPair Edits)
 hapair_host_test(host.rules.long rules_test.py ManySequences)
 hapair_host_test(host.granted.nfs granted_test.py Nfs)
 hapair_host_test(host.granted.smb granted_test.py Smb)
-set_tests_properties(host.apply host.jobs host.rules.running host.rules.long host.granted.smb
+hapair_host_test(host.smb.shares smb_shares_test.py)
+set_tests_properties(host.apply host.jobs host.rules.running host.rules.long host.granted.smb host.smb.shares
   PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
 hapair_host_test(host.filesystem filesystem_test.py)

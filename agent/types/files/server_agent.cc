@@ -77,9 +77,7 @@ class ServerAgent {
     if (!is_owner())
       return {OcfCode::degraded, "another resource has the namespace " + context_.settings("netns") +
                                      ", so this one serves nothing; see hapair check"};
-    OcfResult result = inside([this] { return server_.monitor(); });
-    server_.after_monitor();
-    return result;
+    return inside([this] { return server_.monitor(); });
   }
 
  private:
@@ -143,9 +141,11 @@ OcfResult run_server_action(const std::string& action, const ServerContext& cont
   if (!problem.empty()) return {OcfCode::misconfigured, problem};
   ::umask(022);
   if (action == "rehearse") return agent.rehearse();
-  if (starts) return agent.start();
   if (action == "validate-all") return result_of(server.installation_problem(), OcfCode::not_installed);
-  return action == "stop" ? agent.stop() : agent.monitor();
+  if (action == "stop") return agent.stop();
+  OcfResult result = starts ? agent.start() : agent.monitor();
+  server.publish();
+  return result;
 }
 
 std::string remark_in(const std::string& text, const std::string& kind) {

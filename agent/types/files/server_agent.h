@@ -30,7 +30,8 @@ class PoolServer {
   [[nodiscard]] virtual std::string installation_problem() const = 0;
   // Tries the steps of a start that do not need the pool.
   [[nodiscard]] virtual std::string start_problem() const = 0;
-  virtual void after_monitor() const {}
+  // After a start or a monitor, saves what hapaird needs to know.
+  virtual void publish() const {}
 
   // These run in the namespaces. update() gives a running server new parameters, or returns not_running.
   virtual OcfResult start() = 0;

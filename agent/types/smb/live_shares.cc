@@ -17,7 +17,8 @@ std::map<std::string, Section> sections_in(const std::string& text) {
   for (const std::string& line : entries_of(text)) {
     if (line.starts_with('[') && line.ends_with(']')) name = line.substr(1, line.size() - 2);
     sections[name].lines += line + "\n";
-    if (line.starts_with("path") || line.starts_with("read only") || line.starts_with("write list"))
+    if (line.starts_with("path") || line.starts_with("read only") || line.starts_with("write list") ||
+        line.starts_with("available"))
       sections[name].rights += line + "\n";
   }
   return sections;

@@ -1,16 +1,13 @@
 #include "agent/types/smb/samba_config.h"
 
-#include <fcntl.h>
 #include <fmt/core.h>
 #include <netdb.h>
 #include <sys/stat.h>
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include "agent/base/os/text.h"
 #include "agent/types/smb/samba_rules.h"
 #include "agent/types/smb/smb_settings.h"
-#include "ccm/base/fd.h"
 #include "ccm/base/join.h"
 
 namespace hapair::files {
@@ -81,21 +78,6 @@ bool admits(const ClientHost& client, const ClientHost& address) {
   return std::ranges::count(addresses_of(client.text).value_or(std::vector<std::string>()), address.text) > 0;
 }
 
-// A new folder is like /tmp: each user of the share may create files, and remove their own.
-std::string make_share_folder(const std::string& directory, const std::string& folder) {
-  const std::string whole = directory + "/" + folder;
-  std::string path = directory;
-  Fd above(::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  for (const auto& part : std::filesystem::path(folder)) {
-    path += "/" + part.string();
-    if (::mkdirat(above.get(), part.c_str(), path == whole ? 01777 : 0755) != 0 && errno != EEXIST)
-      return errno_text("cannot create " + shown(path));
-    above = Fd(::openat(above.get(), part.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (!above.valid()) return shown(path) + " is not a folder; a share cannot use a file or a symbolic link";
-  }
-  return {};
-}
-
 std::string name_list(const char* setting, const std::vector<std::string>& names) {
   return names.empty() ? "" : fmt::format("{} = \"{}\"\n", setting, joined(names, "\" \""));
 }
@@ -110,7 +92,8 @@ std::string share_section(const SmbShare& share, const std::string& directory) {
 
 }  // namespace
 
-std::expected<std::string, std::string> samba_config(const Settings& settings, const SmbInclude& include) {
+std::expected<std::string, std::string> samba_config(const Settings& settings, const SmbInclude& include,
+                                                     const KnownFolders& known) {
   const SmbServer server = parse_smb_server(settings);
   std::string remarks;
   for (const SettingProblem& problem : server.problems) {
@@ -130,8 +113,12 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
   const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
   const mode_t mask = ::umask(0);
   for (const SmbShare& share : server.shares) {
-    if (const std::string problem = make_share_folder(directory, share.folder); !problem.empty()) {
-      remarks += "# refused: " + problem + "\n";
+    if (const auto provided = provide_share_folder(directory, share, known); !provided) {
+      // A folder that has vanished must not make a reload fail, and is more urgent than the other remarks.
+      remarks.insert(provided.error().has_vanished ? 0 : remarks.size(),
+                     (provided.error().has_vanished ? "# unresolved: " : "# refused: ") + provided.error().text + "\n");
+      // The included file may give it a path.
+      if (!server.include.empty()) text += "[" + share.name + "]\navailable = no\n";
     } else {
       // Samba disables a share that the included file has extended, because that section has no path.
       text += share_section(share, directory) + (server.include.empty() ? "" : "available = yes\n");

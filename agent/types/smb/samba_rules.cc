@@ -62,6 +62,7 @@ std::vector<IncludedSection> sections_in(const std::string& included) {
 std::string include_warning(const SmbServer& server, const std::string& text) {
   constexpr std::array<std::string_view, 9> kOwnSettings{"path",      "readonly",   "writeable", "writable", "writeok",
                                                          "writelist", "browseable", "browsable", "available"};
+  constexpr std::array<std::string_view, 4> kNo{"no", "false", "off", "0"};
   std::string own_share;
   for (const std::string& line : split_trimmed(text, "\n")) {
     if (line.starts_with('[')) {
@@ -73,6 +74,9 @@ std::string include_warning(const SmbServer& server, const std::string& text) {
     if (!own_share.empty() && std::ranges::count(kOwnSettings, name) > 0)
       return fmt::format("include: {} has no effect on the share {}; change it with hapair share", shown(line),
                          own_share);
+    if (name == "bindinterfacesonly" && std::ranges::count(kNo, in_lower_case(value)) == 0)
+      return fmt::format("include: {} has no effect, because the server has only the pool's addresses; remove it",
+                         shown(line));
     if (server.durable && name == "include" && value.contains('%'))
       return fmt::format("include: hapair cannot check {}, whose shares may lose writes; name each file", shown(value));
   }
@@ -102,7 +106,8 @@ IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude&
     const std::string required = module_setting(server, section.modules) +
                                  (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
     if (overrides.global.empty()) {
-      overrides.global = section.title + "\n" + required;
+      // smbd binds only at its start, which comes before the pool's addresses exist.
+      overrides.global = section.title + "\nbind interfaces only = no\n" + required;
     } else {
       overrides.shares += section.title + "\n" + section.module_options + required;
     }

@@ -5,7 +5,7 @@
 #include <unistd.h>
 #include <filesystem>
 #include <tuple>
-#include "agent/types/files/changes.h"
+#include "agent/types/files/child.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::files {
@@ -14,10 +14,11 @@ namespace {
 // Without comments, and with the files that it includes in their places. Like Samba, it skips a missing one.
 std::expected<std::string, std::string> expanded(const std::string& path, int depth) {
   constexpr int kDeepest = 10;
+  constexpr std::size_t kLargestBytes = std::size_t{256} << 20U;
   if (depth > kDeepest) return std::unexpected("include: " + shown(path) + " includes itself; remove that line");
   std::string text;
   bool is_continued = false;
-  for (const std::string& line : split_trimmed(content_of(path), "\n")) {
+  for (const std::string& line : split_trimmed(read_file(path, kLargestBytes).value_or(""), "\n")) {
     if (!is_continued && (line.starts_with('#') || line.starts_with(';'))) continue;
     const auto [name, value] = setting_in(line);
     if (is_continued || name != "include" || !value.starts_with('/') || value.contains('%')) {

@@ -13,6 +13,7 @@
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
 #include "agent/types/files/state_folder.h"
+#include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/live_shares.h"
 #include "agent/types/smb/samba_config.h"
 #include "agent/types/smb/smb_include.h"
@@ -107,10 +108,12 @@ class SambaServer final : public PoolServer {
     return include ? "" : include.error();
   }
 
-  void after_monitor() const override {
-    const std::string file = context_.namespaces.accounts_file();
-    if (users_ && users_->complete && content_of(file) != users_->node_accounts)
-      Changes().check(replace_file(file, users_->node_accounts, Durability::until_reboot));
+  void publish() const override {
+    const auto save = [](const std::string& file, const std::string& text) {
+      if (content_of(file) != text) Changes().check(replace_file(file, text, Durability::until_reboot));
+    };
+    if (users_ && users_->complete) save(context_.namespaces.accounts_file(), users_->node_accounts);
+    if (is_applied_) save(included_shares_file(context_.settings("netns")), included_shares_text(included_shares_));
   }
 
   // A domain member that has not joined yet starts without its daemons, so that it can be joined. The paths of Samba's
@@ -136,6 +139,7 @@ class SambaServer final : public PoolServer {
     if (!wanted) return result_of(wanted.error());
     changes.check(replace_file(kSambaConfig, *wanted, Durability::until_reboot, 0644));
     write_node_settings(changes);
+    if (changes.ok()) std::ignore = record_shares();  // the monitor tries again
     if (is_ready_to_serve()) start_daemons(changes);
     return result_of(changes.problem());
   }
@@ -148,12 +152,15 @@ class SambaServer final : public PoolServer {
     changes.check(wanted);
     if (changes.ok()) changes.fail(new_refusal(content_of(kSambaConfig), *wanted));
     if (changes.ok() && *wanted != content_of(kSambaConfig)) apply(*wanted, changes);
+    if (changes.ok()) std::ignore = record_shares();
     return result_of(changes.problem());
   }
 
   OcfResult monitor() override {
     if (const std::string missing = missing_daemon(); !missing.empty()) return result_of(missing + " is not running");
     if (OcfResult renewed = follow_update(); !renewed.ok()) return renewed;
+    if (const std::string address = path_exists(kStartedMark) ? address_without_listener(445) : ""; !address.empty())
+      return result_of("smbd does not listen on " + address);
     Changes upkeep;
     confine_state(places_, upkeep);
     context_.names.use_relay(processes_.contains(kRelayName), upkeep);
@@ -171,7 +178,13 @@ class SambaServer final : public PoolServer {
       start_daemons(changes);
     }
     if (!changes.ok()) return result_of(changes.problem());
+    upkeep.check(record_shares());
     negotiate();
+    for (const IncludedShare& share : included_shares_) {
+      if (share.must_exist && !path_exists(share.folder))
+        upkeep.fail("the share " + share.name + " is not served, because " + shown(share.folder) +
+                    " is missing; restore or create that folder, or remove the share from the included file");
+    }
     if (users_) upkeep.fail(users_->warning);
     return upkeep.ok() ? remarks_on(*wanted, places_,
                                     has_persistent_handles() ? "new passwords and open files will not survive a move"
@@ -200,12 +213,31 @@ class SambaServer final : public PoolServer {
     return path.starts_with('/') ? read_include(path) : SmbInclude();
   }
 
-  [[nodiscard]] std::expected<std::string, std::string> wanted_config() const {
+  [[nodiscard]] std::string folder_file() const { return places_.state + "/folders"; }
+  [[nodiscard]] KnownFolders known_folders() const { return split_trimmed(content_of(folder_file()), "\n"); }
+
+  // Also finds the included shares.
+  [[nodiscard]] std::expected<std::string, std::string> wanted_config() {
     const auto include = included();
     if (!include) return std::unexpected(include.error());
+    included_shares_ = included_shares(parse_smb_server(context_.settings), *include);
+    for (IncludedShare& share : included_shares_) {
+      std::error_code error;
+      if (std::string real = std::filesystem::weakly_canonical(share.folder, error); !error && !share.folder.empty())
+        share.folder = std::move(real);
+    }
     return samba_config(
         [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); },
-        *include);
+        *include, known_folders());
+  }
+
+  // Call once the server has wanted_config().
+  [[nodiscard]] std::expected<void, std::string> record_shares() {
+    is_applied_ = true;
+    const std::string text =
+        folder_record(places_.directory, parse_smb_server(context_.settings).shares, known_folders());
+    if (text == content_of(folder_file())) return {};
+    return replace_entry(folder_file(), text, Durability::on_disk);
   }
 
   void apply(const std::string& wanted, Changes& changes) const {
@@ -278,6 +310,8 @@ class SambaServer final : public PoolServer {
   NodeAccountFiles node_files_;
   std::multimap<std::string, pid_t> processes_;  // as missing_daemon() has found them
   std::optional<UserCheck> users_;
+  std::vector<IncludedShare> included_shares_;
+  bool is_applied_ = false;  // the server has those shares
 };
 
 }  // namespace

@@ -6,7 +6,9 @@
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
+#include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/smb_clients.h"
+#include "agent/types/smb/smb_include.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/shell_quoted.h"
 
@@ -21,6 +23,41 @@ void check_durable_mounts(const std::string& directory, Review& review) {
       review.problem("directory", point +
                                       " is on Btrfs, which can lose acknowledged renames, removals and new folders; "
                                       R"(use XFS, ext4 or ZFS, or accept that with "durable": false)");
+  }
+}
+
+// Only a running server can resolve the links on the pool. A file that Samba cannot read is reported as a need.
+std::vector<files::IncludedShare> shares_to_check(const ResourceConfig& resource, const files::SmbServer& server,
+                                                  ReviewDepth depth) {
+  std::vector<files::IncludedShare> saved = files::saved_included_shares(resource.settings());
+  if (depth == ReviewDepth::file || !server.include.starts_with('/')) return saved;
+  const auto include = files::read_include(server.include);
+  if (!include) return saved;
+  std::vector<files::IncludedShare> shares = files::included_shares(server, *include);
+  for (files::IncludedShare& share : shares) {
+    const auto running = std::ranges::find(saved, share.name, &files::IncludedShare::name);
+    if (running != saved.end() && running->path == share.path) share = *running;
+  }
+  return shares;
+}
+
+// The server's namespace has only the mounts below `directory`, so any other folder is on the node's own disk.
+void check_included_shares(const ResourceConfig& resource, const files::SmbServer& server, Review& review) {
+  if (server.include.empty()) return;
+  agent::Resolver resolver(agent::usages_in({*review.pool}));
+  const std::string directory = resolver.follow(resource.parameter("directory")).path;
+  for (const files::IncludedShare& share : shares_to_check(resource, server, review.depth)) {
+    const std::string folder = resolver.follow(share.folder).path;
+    if (files::lies_in(folder, directory + "/.hapair-smb")) {
+      review.problem("include",
+                     fmt::format("the included share {} would show Samba's secrets; give it another path", share.name));
+    } else if (!files::lies_in(folder, directory)) {
+      review.problem(
+          "include",
+          fmt::format("the included share {} lies in {}, outside {}, so clients would find other files "
+                      "after a move; move its files there, and correct its path",
+                      share.name, share.folder.empty() ? "a folder that depends on the user" : folder, directory));
+    }
   }
 }
 
@@ -45,6 +82,7 @@ class SmbSetup final : public TypeSetup {
     if (parsed.durable) check_durable_mounts(resource.parameter("directory"), review);
     if (parsed.persistent_handles && !has_shared_device_name(*review.pool))
       review.problem("persistent_handles", "a plain disk can have another name on each node; use LVM, ZFS or DRBD");
+    check_included_shares(resource, parsed, review);
     if (!parsed.include.empty()) review.grant(parsed.include + " may grant more");
     std::string hosts;
     for (const files::ClientHost& client : parsed.clients) append_item(hosts, client.text);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include "agent/types/files/file_server.h"
 #include "agent/types/files/stable_hash.h"
+#include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/fd.h"
@@ -45,6 +46,10 @@ class SmbServer final : public FileServer {
     Usages folders{{Usage::Kind::directory, directory}};
     for (const files::SmbShare& share : files::parse_smb_server(resource.settings()).shares)
       folders.push_back({Usage::Kind::directory, directory + "/" + share.folder});
+    // The type's check refuses the others.
+    for (const files::IncludedShare& share : files::saved_included_shares(resource.settings())) {
+      if (files::lies_in(share.folder, directory)) folders.push_back({Usage::Kind::directory, share.folder});
+    }
     return folders;
   }
   AccessList access(const ResourceConfig& resource) const override {

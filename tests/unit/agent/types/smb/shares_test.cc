@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "agent/base/os/folders.h"
+#include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/samba_config.h"
 #include "agent/types/smb/smb_settings.h"
 #include "tests/unit/agent/temp_folder.h"
@@ -28,6 +30,50 @@ TEST(Shares, BecomeSectionsWithTheirOwnFolders) {
                              "write list = \"bob\"\n"))
       << text;
   EXPECT_TRUE(std::filesystem::is_directory(folder / "docs"));
+}
+
+TEST(Shares, AKnownFolderIsNotCreatedAgain) {
+  const test::TempFolder folder;
+  const Settings settings =
+      server_with({{"directory", folder.path()}, {"shares", "docs\nplans:team/plans\ninner:docs/inner\nfresh"}});
+  const KnownFolders known{"docs", "team/plans", "unshared"};
+  const std::string text = samba_config(settings, {}, known).value();
+  EXPECT_EQ(names_in(folder.path()), std::vector<std::string>{"fresh"});
+  for (const char* section : {"[docs]", "[plans]", "[inner]"}) EXPECT_FALSE(text.contains(section)) << text;
+  EXPECT_TRUE(text.contains("[fresh]"));
+  EXPECT_TRUE(text.contains("# unresolved: the share docs is not served")) << text;
+  EXPECT_EQ(folder_record(folder.path(), parse_smb_server(settings).shares, known), "docs\nteam/plans\nfresh\n");
+}
+
+// The folder of each share in this output of testparm.
+std::map<std::string, std::string> included_folders(const std::string& parsed, const Settings& settings) {
+  std::map<std::string, std::string> folders;
+  for (const IncludedShare& share : included_shares(parse_smb_server(settings), {"", "\n[global]\n" + parsed}))
+    folders[share.name] = share.folder;
+  return folders;
+}
+
+TEST(IncludedShares, HaveTheFolderThatContainsAllTheirFiles) {
+  const std::map<std::string, std::string> expected{{"plain", "/d/a"}, {"upward", "/etc"}, {"relative", "/var/x"},
+                                                    {"users", "/d/u"}, {"sibling", "/"},   {"homes", ""}};
+  EXPECT_EQ(included_folders("[plain]\npath = /d/a/\n[upward]\npath = /d/../etc\n[relative]\npath = var/x\n"
+                             "[users]\npath = /d/u/%U/files\n[sibling]\npath = /d%U\n[homes]\n",
+                             server_with({})),
+            expected);
+}
+
+TEST(IncludedShares, InheritFromTheGlobalSection) {
+  EXPECT_EQ(included_folders("path = /var/x\n[heir]\n", server_with({})).at("heir"), "/var/x");
+  EXPECT_EQ(
+      included_folders("template homedir = /d/homes/%U\n[homes]\n", server_with({{"realm", "ad.test"}})).at("homes"),
+      "/d/homes");
+}
+
+TEST(IncludedShares, LeaveOutThoseWithoutFilesAndThePoolsOwn) {
+  EXPECT_TRUE(included_folders("[Docs]\npath = /var/x\n[off]\navailable = No\npath = /var/x\n"
+                               "[printer]\npath = /var/x\nprintable = Yes\n[proxy]\nmsdfs proxy = \\a\\b\npath = /x\n",
+                               server_with({}))
+                  .empty());
 }
 
 TEST(Shares, TextCannotAddASettingOrLeaveThePool) {
