@@ -194,7 +194,7 @@ int main(int argc, char** argv) {
   std::vector<std::string> address;
   app.add_option("--address", address,
                  "start, stop or monitor a service address, then exit (used for address resources)")
-      .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE [GATEWAY [CREATE]]");
+      .type_name("ACTION IP PREFIX_LENGTH INTERFACE NAMESPACE [GATEWAY [CREATE [RUN_DIR]]]");
   std::vector<std::string> storage;
   app.add_option("--check-storage", storage,
                  "check that nothing on this node can write to this storage, then exit (used before a release)")
@@ -209,9 +209,9 @@ int main(int argc, char** argv) {
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!address.empty()) {
-    address.resize(7);
+    address.resize(8);
     return hapair::agent::run_address_action(
-        {address[0], address[1], address[2], address[3], address[4], address[5], address[6] == "true"});
+        {address[0], address[1], address[2], address[3], address[4], address[5], address[6] == "true", address[7]});
   }
   if (identify) return (std::cout << hapair::agent::answer_identify_call(std::cin)).flush() ? 0 : 1;
   if (!needs.empty()) return hapair::agent::print_readiness_gaps(needs);

@@ -19,7 +19,8 @@ ResourcePlaces resource_places(const AgentConfig& config, const ConnectionMirror
           .daemon_program = "/proc/self/exe",
           .reserve_program = config.places.reserve_program,
           .reserve_identity = reserve_identity(config.pair),
-          .connections_to = std::bind_front(&ConnectionMirror::connections_to, &connections)};
+          .connections_to = std::bind_front(&ConnectionMirror::connections_to, &connections),
+          .run_dir = config.pair.run_dir};
 }
 
 }  // namespace

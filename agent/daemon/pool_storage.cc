@@ -6,6 +6,7 @@
 
 #include "agent/config/config_hash.h"
 #include "agent/storage/storage_source.h"
+#include "agent/types/address/address_record.h"
 
 namespace hapair::agent {
 namespace {
@@ -55,11 +56,13 @@ void PoolStorage::start(const std::vector<PoolName>& held) {
   for (const PoolConfig& pool : config_.pools) {
     if (std::ranges::count(held, pool.name) > 0) records_.adopt(pool, resolver);
   }
+  adopt_addresses(config_.pair.run_dir, config_.pools, held);
   resources_replaced();
 }
 
 void PoolStorage::resources_replaced() {
   for (const PoolConfig& pool : config_.pools) records_.prune(pool);
+  record_other_agents(config_.pair.run_dir, config_.pools);
   review_.reset();  // its results would refer to the old resources
   awaits_review_ = false;
   served_ = {};

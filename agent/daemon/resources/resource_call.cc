@@ -97,7 +97,7 @@ ProcessSpec reserve_call(const PoolConfig& pool, const ResourceConfig& resource,
 ProcessSpec address_call(const ResourceConfig& resource, ResourceAction action, const ResourcePlaces& places) {
   return {.argv = {places.daemon_program, "--address", std::string(text_of(action)), resource.parameter("ip"),
                    resource.parameter("cidr_netmask"), resource.parameter("nic"), resource.parameter("netns"),
-                   resource.parameter("gateway"), resource.parameter("create_netns")},
+                   resource.parameter("gateway"), resource.parameter("create_netns"), places.run_dir},
           .environment = {"LC_ALL=C"},
           .input = action == ResourceAction::start && places.connections_to ? places.connections_to(resource) : "",
           .timeout = timeout_of(resource, action)};

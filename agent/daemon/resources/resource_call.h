@@ -24,6 +24,7 @@ struct ResourcePlaces {
   std::vector<std::string> reserve_identity;  // the arguments of every call: --pair, --node and so on
   // An address's encoded client connections, for its start.
   std::function<std::string(const ResourceConfig&)> connections_to{};
+  std::string run_dir{};
 };
 
 // "pool-a/fs": the name of its actions in the ledger.

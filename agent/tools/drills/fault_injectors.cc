@@ -145,6 +145,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> resource_injector(con
     agent::ResourcePlaces places;
     places.ocf_root = config.places.ocf_root;
     places.daemon_program = config.places.daemon_program;
+    places.run_dir = config.pair.run_dir;
     return std::make_unique<CallInjector>(
         agent::call_of(pool, resource, agent::ResourceAction::stop, Duration{}, places));
   }

@@ -16,9 +16,11 @@
 #include <iostream>
 #include <iterator>
 #include <memory>
+#include <tuple>
 
 #include "agent/base/os/folders.h"
 #include "agent/base/os/named_network.h"
+#include "agent/types/address/address_record.h"
 #include "agent/types/address/announce.h"
 #include "agent/types/address/interface_poll.h"
 #include "agent/types/address/namespace_link.h"
@@ -138,6 +140,18 @@ Done set_routes(nl_sock* node, const AddressOrder& order, const Placement& place
   return NamespaceLink(order.netns, place.address).set_routes(node, inside->get(), inputs, place.node_addresses);
 }
 
+AddressRecord record_for(const AddressOrder& order) {
+  return {order.run_dir.empty() ? "/run/hapair" : order.run_dir, order.ip, order.interface};
+}
+
+// In a namespace, the address would take the node's traffic. That stops a planned move, but not a takeover.
+std::string namespace_problem(const AddressOrder& order) {
+  const std::vector<Interface> interfaces = read_interfaces().value_or(std::vector<Interface>());
+  const Interface* holder = order.netns.empty() ? nullptr : record_for(order).holder(interfaces);
+  if (holder == nullptr) return {};
+  return order.ip + " is this node's own address on " + holder->name + "; take it off the node, or choose another";
+}
+
 Done start_in_namespace(nl_sock* node, const AddressOrder& order, const Placement& place) {
   if (order.create_netns && !open_namespace(order.netns).valid()) {
     if (Done created = create_network_namespace(order.netns); !created) return created;
@@ -154,22 +168,32 @@ Done start_in_namespace(nl_sock* node, const AddressOrder& order, const Placemen
   return done;
 }
 
+// The rules refuse a node's own address. A pair that has one nevertheless serves on it, and leaves it as it is.
+Done start_on_node(nl_sock* node, const AddressOrder& order, const Placement& place) {
+  const AddressRecord record = record_for(order);
+  const auto interfaces = read_interfaces();
+  if (!interfaces) return std::unexpected("cannot list the network interfaces");
+  const bool borrows = record.holder(*interfaces) != nullptr && !record.belongs_to_pool();
+  Done done = record.set(borrows ? AddressOrigin::borrowed : AddressOrigin::added);
+  if (done && !borrows) done = change_address(node, true, place.address, place.prefix_length, place.link.index);
+  if (done && !borrows) done = set_routes(node, order, place);
+  if (done) announce_in_background(place.address, place.link);
+  return done;
+}
+
 Done start_address(const AddressOrder& order) {
   const auto node = open_route_socket();
   if (!node) return std::unexpected(node.error());
   const auto place = placement_of(node->get(), order);
   if (!place) return std::unexpected(place.error());
-  if (!order.netns.empty()) return start_in_namespace(node->get(), order, *place);
-  Done done = change_address(node->get(), true, place->address, place->prefix_length, place->link.index);
-  if (done) done = set_routes(node->get(), order, *place);
-  if (done) announce_in_background(place->address, place->link);
-  return done;
+  return order.netns.empty() ? start_on_node(node->get(), order, *place)
+                             : start_in_namespace(node->get(), order, *place);
 }
 
 // A failure is only a warning, because the address still serves the clients on its own network. If the node has lost
 // its interface, the routes stay as they are.
 int follow_routes(const AddressOrder& order) {
-  if (order.netns.empty() && order.gateway.empty()) return 0;
+  if (order.netns.empty() && (order.gateway.empty() || !record_for(order).belongs_to_pool())) return 0;
   const auto node = open_route_socket();
   const auto place = node ? placement_of(node->get(), order) : std::unexpected(node.error());
   const Done done = place ? set_routes(node->get(), order, *place) : Done();
@@ -203,6 +227,30 @@ std::expected<int, std::string> without_namespace(const AddressOrder& order, con
   return order.action == "stop" ? 0 : kAddressNotRunning;
 }
 
+int monitor_on_node(const AddressRecord& record, const std::vector<Interface>& interfaces) {
+  if (record.holder(interfaces) == nullptr) return kAddressNotRunning;
+  if (record.belongs_to_pool() || record.origin() == AddressOrigin::borrowed) return 0;
+  std::ignore = record.set(AddressOrigin::node);
+  return kAddressNotRunning;
+}
+
+Done stop_on_node(nl_sock* socket, const AddressOrder& order, const std::vector<Interface>& interfaces) {
+  const AddressRecord record = record_for(order);
+  const AddressBytes bytes = parse_address(order.ip);
+  const Interface* holder = record.holder(interfaces);
+  RouteTable(socket, bytes, false).remove();
+  if (holder != nullptr && !record.belongs_to_pool()) {
+    if (record.set(AddressOrigin::node)) return {};
+  } else {
+    // Another interface may have the same link-local address for itself.
+    std::vector<Interface> holders = interfaces;
+    std::erase_if(holders, [&record](const Interface& each) { return record.holder({each}) == nullptr; });
+    if (Done stopped = stop_address(socket, bytes, holders); !stopped) return stopped;
+  }
+  if (record.origin() != AddressOrigin::other_agent) record.erase();  // a reload may have given it to IPaddr2
+  return {};
+}
+
 std::expected<int, std::string> act_on_address(const AddressOrder& order) {
   const auto code_of = [](const Done& done) -> std::expected<int, std::string> {
     if (!done) return std::unexpected(done.error());
@@ -218,12 +266,13 @@ std::expected<int, std::string> act_on_address(const AddressOrder& order) {
   if (!visit.entered()) return without_namespace(order, link);
   const auto interfaces = read_interfaces();
   if (!interfaces) return std::unexpected("cannot list the network interfaces");
+  if (order.action == "monitor" && order.netns.empty()) return monitor_on_node(record_for(order), *interfaces);
   if (order.action == "monitor") return holder_of(bytes, *interfaces) != nullptr ? 0 : kAddressNotRunning;
   const auto socket = open_route_socket();
   if (!socket) return std::unexpected(socket.error());
+  if (order.netns.empty()) return code_of(stop_on_node(socket->get(), order, *interfaces));
   const Done stopped = stop_address(socket->get(), bytes, *interfaces);
-  if (order.netns.empty()) RouteTable(socket->get(), bytes, false).remove();
-  return code_of(stopped && !order.netns.empty() ? link.remove(socket->get()) : stopped);
+  return code_of(stopped ? link.remove(socket->get()) : stopped);
 }
 
 }  // namespace
@@ -240,7 +289,7 @@ std::string placement_problem(const AddressOrder& order) {
   if (order.netns.empty() && order.ip.contains(':') &&
       value_in("/proc/sys/net/ipv6/conf/" + name + "/disable_ipv6") != "0")
     return "IPv6 is disabled on " + name + "; enable it";
-  return {};
+  return namespace_problem(order);
 }
 
 int run_address_action(const AddressOrder& order) {

@@ -13,6 +13,7 @@ struct AddressOrder {
   std::string netns;          // empty: the node's own network namespace
   std::string gateway{};      // empty: follow the node's routes
   bool create_netns = false;
+  std::string run_dir{};  // has the record of the added addresses; empty: the default
 };
 
 // Returns an OCF exit code, and prints the reason for a failure. A start reads the connections to tickle from the

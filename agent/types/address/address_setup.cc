@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 #include "agent/base/os/text.h"
+#include "agent/types/address/address_record.h"
+#include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -31,6 +33,15 @@ std::string service_address_problem(const ccm::PairConfig& pair, const ResourceC
                      subnet);
 }
 
+std::string own_address_problem(const ccm::PairConfig& pair, const ResourceConfig& resource, std::string_view key) {
+  const std::string interface = agent::interface_with_own_address(pair.run_dir, resource);
+  if (interface.empty()) return {};
+  return fmt::format(
+      "{} is {}'s own address on {}, so it cannot move with a pool; choose another, or take it off that node and out "
+      "of its network settings",
+      resource.parameter(key), pair.node.view(), interface);
+}
+
 std::string gateway_problem(const ResourceConfig& resource) {
   const std::string gateway = normal_address(resource.parameter("gateway"));
   const int length = std::atoi(resource.parameter("cidr_netmask").c_str());
@@ -43,7 +54,10 @@ class AddressSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
     const bool own = resource.kind == agent::ResourceKind::address;
-    if (own || resource.is("IPaddr2")) review.problem("ip", service_address_problem(review.pair, resource));
+    const std::string key(agent::type_of(resource).traits.address_parameter);
+    std::string problem = own || resource.is("IPaddr2") ? service_address_problem(review.pair, resource) : "";
+    if (problem.empty() && !key.empty()) problem = own_address_problem(review.pair, resource, key);
+    review.problem(key, problem);
     if (const std::string address = normal_address(resource.parameter("ip"));
         own && review.first_user("address " + review.pool->name.text() + " " + address, resource.name) != resource.name)
       review.problem("ip", address + " is given twice");
