@@ -8,6 +8,7 @@
 #include "agent/rules/fence_option_rules.h"
 #include "agent/types/other/other_setup.h"
 #include "agent/types/pool_usages.h"
+#include "agent/types/reservation/unmapped_paths.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/escape.h"
 
@@ -46,6 +47,7 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
     problems.push_back(config.source.remark(fmt::format("pools[{}].resources[{}]", id.pool, id.resource), text));
   };
   check_agent_kinds(config, problems);
+  for (const auto& [resource, text] : find_unmapped_paths(config.pools, options.members)) refuse(resource, text);
   for (const Conflict& conflict : result.conflicts)
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
   for (const auto& [resource, text] : result.storage.outside) refuse(resource, text);
