@@ -9,12 +9,11 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <set>
 
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
-#include "agent/storage/mount_table.h"
-#include "ccm/base/fd.h"
+#include "agent/storage/holder_kernel.h"
+#include "ccm/base/join.h"
 
 namespace hapair::agent {
 namespace {
@@ -23,16 +22,6 @@ std::vector<std::string> entries_of(const std::string& folder) {
   std::vector<std::string> names = names_in(folder);
   std::erase_if(names, [](const std::string& name) { return !parse_number<int>(name); });
   return names;
-}
-
-std::string line_in(const std::string& file) {
-  constexpr std::size_t kLargestBytes = 8192;
-  const std::string text = read_file(file, kLargestBytes).value_or("");
-  return text.substr(0, text.find('\n'));
-}
-
-std::string process_title(const std::string& pid) {
-  return fmt::format("process {} ({})", pid, line_in("/proc/" + pid + "/comm"));
 }
 
 struct OpenFile {
@@ -65,53 +54,69 @@ bool is_open_for_writing(const OpenFile& file) {
   return ::lstat(file.link.c_str(), &st) == 0 && (st.st_mode & S_IWUSR) != 0;
 }
 
-// Describes each nvmet namespace, LIO backstore and writable loop device, and maps it to its backing path.
-std::map<std::string, std::string> kernel_users() {
-  std::map<std::string, std::string> users;
-  for (const std::string& folder : paths_matching("/sys/kernel/config/nvmet/subsystems/*/namespaces/*")) {
-    if (line_in(folder + "/enable") == "1")
-      users["exported by nvmet (" + folder + ")"] = line_in(folder + "/device_path");
-  }
-  for (const std::string& folder : paths_matching("/sys/kernel/config/target/core/*_*/*/"))
-    users["exported by LIO (" + folder + ")"] = line_in(folder + "udev_path");
-  for (const std::string& folder : paths_matching("/sys/block/loop*/loop")) {
-    const std::filesystem::path loop = std::filesystem::path(folder).parent_path();
-    if (line_in(loop / "ro") == "0")
-      users["attached to /dev/" + loop.filename().string()] = line_in(folder + "/backing_file");
-  }
-  return users;
-}
-
-std::optional<std::string> find_kernel_user(const std::vector<BlockDevice>& devices) {
-  for (const auto& [user, path] : kernel_users()) {
-    const std::optional<BlockDevice> device = path.starts_with("/dev/") ? BlockDevice::at(path) : std::nullopt;
-    if (device && std::ranges::count(devices, *device) > 0) return device->display_name() + " is " + user;
+std::optional<std::string> find_kernel_user(const std::vector<BlockDevice>& devices,
+                                            const std::vector<KernelUser>& users) {
+  for (const KernelUser& user : users) {
+    const auto device = user.path.starts_with("/dev/") ? BlockDevice::at(user.path) : std::nullopt;
+    if (device && std::ranges::count(devices, *device) > 0) return device->display_name() + " is " + user.use;
   }
   return std::nullopt;
+}
+
+bool is_in_any(const std::string& path, const std::set<std::string>& points) {
+  return std::ranges::any_of(points,
+                             [&path](const std::string& point) { return (path + "/").starts_with(point + "/"); });
+}
+
+std::vector<std::string> kernel_users_in(const std::set<std::string>& points) {
+  std::vector<std::string> sentences;
+  std::set<std::string> seen;  // each namespace has a copy of the node's overlays
+  for (const KernelUser& user : kernel_users()) {
+    if (is_in_any(user.path, points) && seen.insert(user.path).second)
+      sentences.push_back(user.path + " is " + user.use);
+  }
+  return sentences;
+}
+
+// A copy that follows the node's unmount holds nothing. It does not follow if it is private, or has a mount on it.
+void add_other_mounts(const BusyMounts& busy, std::vector<std::string>& holders) {
+  const std::vector<MountEntry> own = read_mount_table();
+  for (const std::string& pid : one_process_per_namespace()) {
+    const std::vector<MountEntry> table = read_mount_table(pid);
+    for (const MountEntry& mount : table) {
+      const auto parent = std::ranges::find(table, mount.parent_id, &MountEntry::id);
+      const bool is_ours = busy.numbers.contains(mount.number);
+      const bool on_node = std::ranges::any_of(
+          own, [&mount](const MountEntry& each) { return each.number == mount.number && each.point == mount.point; });
+      if (is_ours && !on_node) {
+        holders.push_back(fmt::format("{} is mounted at {}{}", mount.source, mount.point, in_namespace_of(pid)));
+      } else if (!is_ours && (pid == "self" || !on_node) && parent != table.end() &&
+                 busy.numbers.contains(parent->number)) {
+        holders.push_back(fmt::format("another file system is mounted at {}{}", mount.point, in_namespace_of(pid)));
+      }
+    }
+  }
 }
 
 }  // namespace
 
 std::optional<std::string> mounted_anywhere(const BlockDevice& device) {
-  std::vector<std::string> processes = entries_of("/proc");
-  processes.insert(processes.begin(), "self");
-  std::set<std::string> namespaces;
-  for (const std::string& pid : processes) {
-    std::error_code error;
-    if (!namespaces.insert(std::filesystem::read_symlink("/proc/" + pid + "/ns/mnt", error)).second) continue;
+  for (const std::string& pid : one_process_per_namespace()) {
     for (const MountEntry& mount : read_mount_table(pid)) {
       const std::optional<BlockDevice> mounted = mount.device();
       if (!mounted || (mounted != device && mounted->whole_disk() != device)) continue;
-      return fmt::format("{} is mounted at {}{}", mounted->display_name(), mount.point,
-                         pid == "self" ? "" : " in the mount namespace of " + process_title(pid));
+      return fmt::format("{} is mounted at {}{}", mounted->display_name(), mount.point, in_namespace_of(pid));
     }
   }
   return std::nullopt;
 }
 
-std::string name_exclusive_holder(const BlockDevice& device) {
+std::string name_exclusive_holder(const BlockDevice& device, const std::set<std::string>& points) {
   if (auto mount = mounted_anywhere(device)) return *mount;
-  if (auto user = find_kernel_user({device})) return *user;
+  if (auto user = find_kernel_user({device}, kernel_users())) return *user;
+  // These come first, because a process that has the device open may be only a reader.
+  if (const std::vector<std::string> users = kernel_users_in(points); !users.empty())
+    return device.display_name() + " is busy: " + first_holders(users);
   const dev_t number = device.number();
   const auto file =
       find_open_file([number](const OpenFile& each) { return each.device == number || each.file_system == number; });
@@ -120,12 +125,48 @@ std::string name_exclusive_holder(const BlockDevice& device) {
                        file->device == number ? "is open in" : "has a detached mount that is used by",
                        process_title(file->pid));
   }
-  return device.display_name() +
-         " is claimed in the kernel, for example by a mount that no process shows, by swap or by ZFS";
+  return device.display_name() + " is claimed in the kernel, for example by a mount that no process shows or by ZFS";
+}
+
+std::optional<std::string> find_any_user(const std::vector<BlockDevice>& devices) {
+  if (devices.empty()) return std::nullopt;
+  if (auto user = find_kernel_user(devices, kernel_users())) return user;
+  std::map<dev_t, const BlockDevice*> by_number;
+  for (const BlockDevice& device : devices) {
+    if (const std::vector<BlockDevice> maps = device.holders(); !maps.empty())
+      return maps.front().display_name() + " is active on " + device.display_name();
+    if (auto mount = mounted_anywhere(device)) return mount;
+    by_number[device.number()] = &device;
+  }
+  const auto file = find_open_file([&by_number](const OpenFile& each) { return by_number.contains(each.device); });
+  if (!file) return std::nullopt;
+  return fmt::format("{} is open in {}", by_number[file->device]->display_name(), process_title(file->pid));
+}
+
+std::vector<std::string> mount_holders(const BusyMounts& busy) {
+  std::vector<std::string> holders = kernel_users_in(busy.points);
+  const auto file = find_open_file([&busy](const OpenFile& each) {
+    return busy.numbers.contains(fmt::format("{}:{}", major(each.file_system), minor(each.file_system)));
+  });
+  if (std::error_code ignored; file) {
+    holders.push_back(fmt::format("{} is open in {}", std::filesystem::read_symlink(file->link, ignored).string(),
+                                  process_title(file->pid)));
+  }
+  add_other_mounts(busy, holders);
+  return holders;
+}
+
+std::string first_holders(const std::vector<std::string>& holders) {
+  constexpr std::ptrdiff_t kMostNamed = 3;
+  const std::ptrdiff_t more = std::ssize(holders) - kMostNamed;
+  if (more <= 0) return joined(holders, "; ");
+  return fmt::format("{}; and {} more", joined(std::vector(holders.begin(), holders.end() - more), "; "), more);
 }
 
 std::optional<std::string> find_unclaiming_writer(const std::vector<BlockDevice>& devices) {
-  if (auto user = find_kernel_user(devices)) return user;
+  std::vector<KernelUser> writers = backing_paths();
+  std::erase_if(writers, [](const KernelUser& user) { return !user.writes; });
+  if (auto user = find_kernel_user(devices, writers)) return user;
   std::map<dev_t, const BlockDevice*> by_number;
   for (const BlockDevice& device : devices) by_number[device.number()] = &device;
   const auto file = find_open_file([&by_number](const OpenFile& each) {

@@ -42,12 +42,12 @@ std::string node_of(const BlockDevice& device) {
 
 // The kernel refuses an exclusive open while the device is mounted in any namespace, or claimed in another way. A
 // device that is gone or offline takes no writes.
-Holder exclusive_holder(const BlockDevice& device) {
+Holder exclusive_holder(const BlockDevice& device, const std::set<std::string>& points) {
   const std::string node = node_of(device);
   if (BlockDevice::at(node) != device) return mounted_anywhere(device);
   const Fd fd(::open(node.c_str(), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
   if (fd.valid()) return std::nullopt;
-  if (errno == EBUSY) return name_exclusive_holder(device);
+  if (errno == EBUSY) return name_exclusive_holder(device, points);
   const bool unknown = errno == EACCES || errno == EPERM || errno == ENOMEM || errno == EMFILE || errno == ENFILE;
   return unknown ? Holder(errno_text(node + " cannot be checked")) : std::nullopt;
 }
@@ -76,7 +76,7 @@ class HolderSearch {
     for (const BlockDevice& device : related_) {
       if (!is_wanted(device, false) && writes_unopened(device))
         return device.display_name() + " is active on one of its disks";
-      if (Holder holder = is_claimed_by_map(device) ? std::nullopt : exclusive_holder(device)) return holder;
+      if (Holder holder = is_claimed_by_map(device) ? std::nullopt : exclusive_holder(device, points_)) return holder;
     }
     if (Holder holder = find_unclaiming_writer(related_)) return holder;
     std::ranges::for_each(related_, write_back);
@@ -88,6 +88,7 @@ class HolderSearch {
     if (item.starts_with("id:")) return add_device(BlockDevice::with_id(item.substr(3)));
     const std::optional<Usage> usage = Usage::parse(item);
     if (!usage) return fmt::format("\"{}\" cannot be checked", item);
+    if (usage->kind == Usage::Kind::mount_point) points_.insert(resolver_.follow(usage->name).path);
     const StorageLayer* layer = layer_for(usage->kind);
     if (Holder holder = layer == nullptr ? Holder() : layer->holder(usage->name, resolver_)) return holder;
     return add_device(resolver_.device_of(*usage));
@@ -124,6 +125,7 @@ class HolderSearch {
 
   Resolver resolver_;
   Locations wanted_;
+  std::set<std::string> points_;
   std::vector<BlockDevice> related_;  // the wanted devices, their other paths, and all that is built on them
 };
 

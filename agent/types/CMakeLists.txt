@@ -37,7 +37,7 @@ hapair_library(hapair_agent_file_actions UNITY
           filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/mount_tree.cc filesystem/other_namespaces.cc
           nfs/client_records.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
-          zfs/dataset_copies.cc
+          zfs/dataset_copies.cc zfs/pool_holders.cc
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_agent_superblock)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)

@@ -61,6 +61,7 @@ set_tests_properties(host.apply host.jobs host.rules.running host.rules.long hos
   PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
 hapair_host_test(host.filesystem filesystem_test.py)
+hapair_host_test(host.holders holders_test.py)
 hapair_host_test(host.disk-paths disk_paths_test.py)
 hapair_host_test(host.own-address own_address_test.py)
 hapair_host_test(host.access access_test.py)

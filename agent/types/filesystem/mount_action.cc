@@ -15,6 +15,8 @@
 #include <tuple>
 #include "agent/base/os/text.h"
 #include "agent/storage/disk_layers.h"
+#include "agent/storage/holder_kernel.h"
+#include "agent/storage/holder_names.h"
 #include "agent/types/files/changes.h"
 #include "agent/types/filesystem/loop_images.h"
 #include "agent/types/filesystem/mount_checks.h"
@@ -61,6 +63,16 @@ bool is_marked_with_errors(const std::string& device) {
   const Fd disk(::open(device.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   return ::pread(disk.get(), fields.data(), sizeof fields, kOffsetBytes) > 0 && le16toh(fields[0]) == kMagic &&
          (le16toh(fields[1]) & kHasErrors) != 0;
+}
+
+// `users` have outlasted their signals, and may have only a mapping or a socket there.
+std::string holders_of(const agent::BusyMounts& busy, const std::set<pid_t>& users) {
+  std::vector<std::string> holders = agent::mount_holders(busy);
+  if (holders.empty()) {
+    for (const pid_t pid : users) holders.push_back(agent::process_title(std::to_string(pid)) + " does not end");
+  }
+  return holders.empty() ? "it is in use, but by no process, export, loop device or mount that this node shows"
+                         : agent::first_holders(holders);
 }
 
 class PoolMount {
@@ -125,12 +137,15 @@ class PoolMount {
   // hapaird asks the kernel afterwards, and names any holder that is left.
   OcfResult stop() const {
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
-    MountCopies copies(device_, real_mount_point(directory_), own_mounts());
+    const std::string point = real_mount_point(directory_);
+    MountCopies copies(device_, point, own_mounts());
     if (const auto mounts = own_mounts(); !mounts.empty() && !is_covered(mounts.back())) thaw(mounts.back());
     Eviction eviction;
     if (OcfResult unmounted = unmount(copies, eviction); !unmounted.ok()) return unmounted;
     while (copies.free_disk(eviction)) {
-      if (!pause()) return result_of(device_ + " is still in use in another mount namespace");
+      if (!pause())
+        return result_of("cannot release " + device_ + ": " +
+                         holders_of({{point}, {copies.number()}}, copies.users({})));
     }
     return {};
   }
@@ -175,9 +190,11 @@ class PoolMount {
         return is_covered(mount) || ::umount2(mount.point.c_str(), UMOUNT_NOFOLLOW) != 0;
       });
       if (busy == mounts.end()) continue;
+      bool is_held = errno == EBUSY;
       std::string problem = errno_text("cannot unmount " + busy->point);
       if (is_covered(*busy)) {
         problem = "another file system covers " + busy->point + "; unmount that one";
+        is_held = false;
         detach_covered(*busy);
       } else if (clock_.now() >= search_at) {
         if (eviction.signal(copies.users({busy, mounts.end()})) && ++waves > kMostWaves) detach(*busy);
@@ -185,7 +202,10 @@ class PoolMount {
         release_swap_files(*busy);
         search_at = clock_.now() + kSearchInterval;
       }
-      if (!pause()) return result_of(problem);
+      if (pause()) continue;
+      if (!is_held) return result_of(problem);
+      return result_of("cannot unmount " + busy->point + ": " +
+                       holders_of({{busy->point}, {busy->number}}, copies.users({busy, mounts.end()})));
     }
     return {};
   }

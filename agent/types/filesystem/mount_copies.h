@@ -20,6 +20,7 @@ class MountCopies {
   [[nodiscard]] std::set<pid_t> users(std::vector<agent::MountEntry> own) const;
   // Takes the mildest step that may free the disk. Returns false if it is free, or if no step is left.
   bool free_disk(Eviction& eviction);
+  [[nodiscard]] const std::string& number() const { return number_; }
 
  private:
   [[nodiscard]] bool is_on_disk(const agent::MountEntry& mount) const;

@@ -14,6 +14,7 @@
 #include "agent/types/smb/smb_server.h"
 #include "agent/types/smb/smb_users.h"
 #include "agent/types/zfs/dataset_copies.h"
+#include "agent/types/zfs/pool_holders.h"
 #include "ccm/base/escape.h"
 
 namespace hapair::files {
@@ -68,6 +69,10 @@ int run(const std::vector<std::string>& words) {
   if (words.size() >= 2 && words[0] == "add-user") return add_user(words[1], {words.begin() + 2, words.end()});
   if (!words.empty() && words[0] == "detach-datasets") {  // for the ZFS agent
     detach_dataset_copies(std::cin, {words.begin() + 1, words.end()});
+    return 0;
+  }
+  if (words.size() >= 2 && words[0] == "name-holders") {  // likewise
+    std::puts(escaped(name_pool_holders(words[1], {words.begin() + 2, words.end()})).c_str());
     return 0;
   }
   const OcfResult result = words.size() == 2 ? act(words[0], words[1]) : act("", "");
