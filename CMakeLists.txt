@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(hapair VERSION 0.5.0 LANGUAGES C CXX)
+project(hapair VERSION 0.6.0 LANGUAGES C CXX)
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)

@@ -45,18 +45,23 @@ class LocalPair:
         # Loopback addresses that no other pair uses.
         subnet = f"127.{1 + os.getpid() % 250}.{os.getpid() // 250 % 250}"
         self.addresses = {"alpha": f"{subnet}.1", "beta": f"{subnet}.2"}
+        self.node_init = Path(build_folder, "ccm/container/hapair-node-init").absolute()
         self.processes = {}
+        self.script_agent("Scripted", "test")
         for node in NODES:
-            agent = self.folder / node / "ocf/resource.d/test/Scripted"
-            agent.parent.mkdir(parents=True)
-            agent.write_text(AGENT)
-            agent.chmod(0o755)
             (self.folder / node / "running").mkdir()
             write_config(self.config(node), local_config(
                 "local", node, str(self.folder), state_dir=str(self.folder / node / "state"),
                 ccm={"rails": [shm_rail("shm", str(self.folder / "shm"))]},
                 takeover={"automatic": False}, giveback={"automatic": False},
                 pools=[{"name": "pool-a", "home": "alpha", "resources": resources, **pool_options}]))
+
+    def script_agent(self, name, provider="hapair"):
+        for node in NODES:
+            agent = self.folder / node / "ocf/resource.d" / provider / name
+            agent.parent.mkdir(parents=True, exist_ok=True)
+            agent.write_text(AGENT)
+            agent.chmod(0o755)
 
     def config(self, node):
         return self.folder / node / "hapair.json"
@@ -94,6 +99,14 @@ class LocalPair:
                 self.processes[node, program] = subprocess.Popen(
                     ["setpriv", "--pdeathsig", "KILL", *self.commands[program], "--config", self.config(node)],
                     env=self.environment(node), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def start_in_container(self, node):
+        """Both daemons, under a watchdog at NODE/watchdog that ends only them. This needs root."""
+        self.processes[node, "container"] = subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", "unshare", "--pid", "--mount-proc", "--kill-child", self.node_init,
+             "--watchdog", self.folder / node / "watchdog", "--", "sh", "-c", '"$1" --config "$0" & "$2" --config "$0"',
+             self.config(node), *self.commands["ccmd"], *self.commands["hapaird"]],
+            env=self.environment(node), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def hapair(self, node, *words):
         return subprocess.run([*self.commands["hapair"], "--config", self.config(node), *words],

@@ -34,7 +34,7 @@ foreach(group Holders Reloads Names)
 endforeach()
 hapair_host_test(host.disks.local disks_test.py Records Checks NfsNamespace)
 hapair_host_test(host.upgrade upgrade_test.py Restarts OtherVersions KeyRotation StoredData SecondStoredData
-  ThirdStoredData FourthStoredData SourceInstallation)
+  ThirdStoredData FourthStoredData FifthStoredData StoredRecords SourceInstallation)
 foreach(group TheManual Commands Reloads Health)
   hapair_host_test(host.operations.${group} operations_test.py ${group})
 endforeach()

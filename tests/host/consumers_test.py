@@ -23,6 +23,7 @@ OK, REFUSED, NOT_READY = 0, 2, 5
 NEW, KEPT, SAVED = range(3)
 UNKNOWN, ABSENT, HELD = range(3)
 MEMORY_BYTES = 8192
+RELEASED_FILE = Path(__file__).resolve().with_name("fifth-release.port")  # written by save_fixtures.py
 
 
 class Options(ctypes.Structure):
@@ -180,6 +181,12 @@ class Files(WithPair):
         self.file.write_bytes(b"S" + saved[1:])
         self.assertIn("is damaged", self.reopen(keeper)[1])
         self.assertEqual((copies(), self.file.read_bytes()[:5]), ([], b"Saved"))
+
+    def test_a_file_of_the_fifth_release_keeps_its_memory(self):
+        self.on_disk()
+        self.file.write_bytes(RELEASED_FILE.read_bytes())
+        keeper, contents = self.reopen(self.consumer("beta"))
+        self.assertEqual((contents, keeper.memory[:7]), (KEPT, b"fixture"))
 
     def on_disk(self):
         self.file = Path(self.enterContext(tempfile.TemporaryDirectory(dir=BUILD_FOLDER)), "memory")

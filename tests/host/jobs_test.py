@@ -14,7 +14,9 @@ from apply_test import FILE, Servers
 from fresh_servers import NUMBERS, PASSWORD, SOURCE, other, wait_until
 
 AFTER_BOOT_S = 150
-RELEASED_BACKUP = SOURCE / "tests/host/fourth-release.backup"  # written by save_fixtures.py
+# Written by save_fixtures.py.
+RELEASED_BACKUPS = {release: SOURCE / f"tests/host/{name}-release.backup"
+                    for release, name in (("276b64d5", "fourth"), ("4e75b9d8", "fifth"))}
 
 
 def install_fence_agent(pair):
@@ -351,7 +353,7 @@ class Restore(Jobs):
         self.pair.disk("pool-a")
         self.pair.shell("beta", "mkdir /etc/hapair; umask 077; echo newer >/etc/hapair/bmc")
         for flag in ("--dry-run", "--yes"):
-            done = self.hapair("alpha", "restore", str(RELEASED_BACKUP), flag, status=78)
+            done = self.hapair("alpha", "restore", str(RELEASED_BACKUPS["276b64d5"]), flag, status=78)
             self.assertIn("/etc/hapair/alert", done.stderr)
             self.assertIn("beta keeps its own /etc/hapair/bmc", done.stdout)
         self.edit("alpha", '"alerts": [{"path": "/etc/hapair/alert"}],', "")
@@ -360,6 +362,15 @@ class Restore(Jobs):
                          ["password-of-alpha\n", "newer\n"])
         self.assertEqual(self.pair.shell("beta", "cat /etc/hapair/bmc.from-backup"), "password-of-beta\n")
         self.assert_applied("beta")
+
+    def test_a_backup_of_the_fifth_release_has_its_script_and_both_passwords(self):
+        install_fence_agent(self.pair)
+        self.pair.disk("pool-a")
+        self.hapair("alpha", "restore", str(RELEASED_BACKUPS["4e75b9d8"]), "--yes")
+        for node in NUMBERS:
+            self.assertEqual(self.pair.shell(node, "cd /etc/hapair; cat bmc; stat -c %a bmc alert").split(),
+                             [f"password-of-{node}", "600", "755"])
+        self.wait_ok()
 
     def test_two_fresh_servers_serve_the_disks(self):
         for node in NUMBERS:

@@ -16,7 +16,7 @@ from apply_test import FILE, Servers
 from fresh_servers import NUMBERS, SOURCE, wait_until
 
 sys.path[:0] = [str(SOURCE / "deploy/demo"), str(SOURCE / "tests")]
-from harness.local_pair import AGENT, LocalPair  # noqa: E402
+from harness.local_pair import LocalPair  # noqa: E402
 
 
 def offered_file(request):
@@ -269,12 +269,8 @@ class Edits(unittest.TestCase):
                                               "luns": luns}}]
         self.pair = LocalPair(apply_test.BUILD_FOLDER, resources)
         self.addCleanup(self.pair.end)
-        for node in NUMBERS:
-            folder = self.pair.folder / node / "ocf/resource.d/hapair"
-            folder.mkdir()
-            for name in ("iscsi-target", "LVM-activate"):
-                (folder / name).write_text(AGENT)
-                (folder / name).chmod(0o755)
+        for name in ("iscsi-target", "LVM-activate"):
+            self.pair.script_agent(name)
         self.pair.start()
         self.pair.wait_served("alpha")
 

@@ -1,18 +1,36 @@
-"""Runs a pair of a release, and saves what it stored in the *-release.tar.gz files of this folder.
+"""Runs a pair of a release, and saves what it stored in the *-release* files of this folder.
 
-usage: python3 tests/host/save_fixtures.py e7fd02a|8934805|23cdf917|276b64d5"""
+usage: python3 tests/host/save_fixtures.py e7fd02a|8934805|23cdf917|276b64d5|4e75b9d8"""
 
 import contextlib
 import io
 import signal
 import sys
 import tarfile
+import uuid
 
+import consumers_test
 from fresh_servers import FreshServers, wait_until
-from jobs_test import RELEASED_BACKUP, install_fence_agent
+from jobs_test import RELEASED_BACKUPS, install_fence_agent
 from smb_pair import CLIENT, SmbPair
 from smb_test import OFFICE, RELEASED_POOLS
-from upgrade_test import FIXTURES, NODES, LocalPair, released_build, scripted
+from upgrade_test import FIXTURES, NODES, SURVIVOR_FIXTURE, TARGET_FIXTURE, LocalPair, released_build, scripted
+
+STORED = ("key", "mailbox", "*/hapair.json", "*/state/state", "*/state/records.jsonl", "*/state/fence-trust",
+          "*/state/holds", "*/state/drills/*/report.json")
+
+
+def is_since(release, first):
+    return list(FIXTURES).index(release) >= list(FIXTURES).index(first)
+
+
+def pack(pair, patterns, fixture):
+    with tarfile.open(fixture, "w:gz") as archive:
+        for path in (path for pattern in patterns for path in sorted(pair.folder.glob(pattern))):
+            content = path.read_bytes().replace(bytes(pair.folder), b"@FOLDER@")
+            member = tarfile.TarInfo(str(path.relative_to(pair.folder)))
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
 
 
 def exercise(pair, release):
@@ -31,7 +49,7 @@ def exercise(pair, release):
         if release != "e7fd02a":
             pair.change_config(node, lambda config: config.update(
                 fencing={"devices": [{"name": "power", "agent": "/bin/true"}]}))
-    if release == "276b64d5":
+    if is_since(release, "276b64d5"):
         # It drills only a healthy pair.
         for node in NODES:
             pair.change_config(node, lambda config: config.update(takeover={"automatic": True}))
@@ -51,7 +69,7 @@ def exercise(pair, release):
     pair.wait_served("alpha")
     pair.wait("the disk carries heartbeats", lambda: all(
         pair.status(node)["ccm"]["networks"][0]["state"] == "beats" for node in NODES))
-    if release != "276b64d5":
+    if not is_since(release, "276b64d5"):
         run_drill()
     pair.hapair("beta", "takeover")
     pair.wait_served("beta")
@@ -91,8 +109,62 @@ def save_smb_pool(build, release):
                             "--exclude reserve --exclude msg.sock --directory /var/lib/office .hapair-smb office")
 
 
-def save_backup(build):
-    """Of a pair with a password file, and with an alert script that this release leaves out."""
+def save_target(build):
+    target = {"name": "target", "type": "ocf:hapair:iscsi-target", "parameters": {
+        "iqn": "iqn.2026-01.org.example:t", "portals": "192.0.2.10", "initiators": "iqn.2026-01.org.example:c",
+        "luns": ["0 /dev/disk/by-id/first", "1 /dev/disk/by-id/second"]}}
+    with contextlib.ExitStack() as cleanup:
+        pair = LocalPair(build, [target])
+        cleanup.callback(pair.end)
+        pair.script_agent("iscsi-target")
+        pair.start()
+        pair.wait("the disks are recorded", (pair.folder / "alpha/state/offered-disks").exists)
+        pack(pair, ("key", "alpha/hapair.json", "alpha/state/offered-disks"), TARGET_FIXTURE)
+
+
+def save_survivor(build):
+    """State file 8 needs a lease, and so a watchdog."""
+    with contextlib.ExitStack() as cleanup:
+        pair = LocalPair(build, [scripted("one")])
+        cleanup.callback(pair.end)
+        pair.use_network()
+        for node in NODES:
+            folder = pair.folder / node
+            (folder / "boot-id").write_text(f"{uuid.uuid4()}\n")
+
+            def use_leases(config):
+                config["ccm"]["watchdog"] = {"device": str(folder / "watchdog"), "timeout_ms": 30000,
+                                             "container_covers_pools": True}
+                config |= {"arbiter": "mailbox", "boot_id_file": str(folder / "boot-id"),
+                           "takeover": {"automatic": True}}
+            pair.change_config(node, use_leases)
+            pair.start_in_container(node)
+        pair.wait("beta relies on alpha's lease", lambda: pair.pool("beta").get("armed"))
+        pair.stop("alpha", "container")
+        # The loopback interface still answers at alpha's address.
+        pair.wait("alpha is confirmed down",
+                  lambda: pair.hapair("beta", "confirm-down", "alpha", "--force").returncode == 0)
+        pair.wait_served("beta")
+        pair.stop("beta", "container")
+        pack(pair, (*STORED, "*/boot-id", "run-beta/proof"), SURVIVOR_FIXTURE)
+
+
+def save_port_file(build):
+    consumers_test.use_build(build)
+    files = consumers_test.Files()
+    try:
+        files.setUp()
+        files.on_disk()
+        keeper, _ = files.reopen(files.consumer("beta"))
+        files.writer.write_to(keeper, b"fixture")
+        keeper.close()
+        consumers_test.RELEASED_FILE.write_bytes(files.file.read_bytes())
+    finally:
+        files.doCleanups()
+
+
+def save_backup(build, release):
+    """Of a pair with a password file and an alert script. 0.4.0 leaves the script out."""
     with contextlib.ExitStack() as cleanup:
         pair = FreshServers(build, cleanup.callback)
         install_fence_agent(pair)
@@ -105,7 +177,7 @@ def save_backup(build):
                  fence + "1", "--pool", pool, "--without", "reservations", *pair.via).check_returncode()
         pair.shell("alpha",
                    """sed -i 's|"pools":|"alerts": [{"path": "/etc/hapair/alert"}], &|' /etc/hapair/hapair.json""")
-        for words in (["apply"], ["backup", str(RELEASED_BACKUP)]):
+        for words in (["apply"], ["backup", str(RELEASED_BACKUPS[release])]):
             pair.run("alpha", "hapair", *words, *pair.via).check_returncode()
 
 
@@ -114,20 +186,16 @@ def main():
     pair = LocalPair(released_build(release), [scripted("one")])
     try:
         exercise(pair, release)
-        patterns = ("key", "mailbox", "*/hapair.json", "*/state/state", "*/state/records.jsonl",
-                    "*/state/fence-trust", "*/state/holds", "*/state/drills/*/report.json")
-        with tarfile.open(FIXTURES[release], "w:gz") as archive:
-            for path in (path for pattern in patterns for path in sorted(pair.folder.glob(pattern))):
-                content = path.read_bytes().replace(bytes(pair.folder), b"@FOLDER@")
-                member = tarfile.TarInfo(str(path.relative_to(pair.folder)))
-                member.size = len(content)
-                archive.addfile(member, io.BytesIO(content))
+        pack(pair, STORED, FIXTURES[release])
     finally:
         pair.end()
     if release in RELEASED_POOLS:
         save_smb_pool(released_build(release), release)
-    if release == "276b64d5":
-        save_backup(released_build(release))
+    if release in RELEASED_BACKUPS:
+        save_backup(released_build(release), release)
+    if release == "4e75b9d8":
+        for save in (save_target, save_survivor, save_port_file):
+            save(released_build(release))
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ HUNG_DATABASE = ("import socket, time; server = socket.socket(socket.AF_UNIX); "
                  "server.bind('/run/systemd/userdb/org.example.Users'); server.listen(999); time.sleep(999)")
 # Written by save_fixtures.py.
 RELEASED_POOLS = {release: Path(__file__).resolve().with_name(f"{name}-release-smb.tar.gz")
-                  for release, name in (("23cdf917", "third"), ("276b64d5", "fourth"))}
+                  for release, name in (("23cdf917", "third"), ("276b64d5", "fourth"), ("4e75b9d8", "fifth"))}
 
 
 class WithPair(unittest.TestCase):
@@ -103,6 +103,13 @@ class Recipe(WithPair):
 
     def test_a_pool_of_the_fourth_release_also_keeps_its_own_account(self):
         self.open_released_pool("276b64d5")
+        self.assert_own_account()
+
+    def test_a_pool_of_the_fifth_release_also_keeps_its_own_account(self):
+        self.open_released_pool("4e75b9d8")
+        self.assert_own_account()
+
+    def assert_own_account(self):
         self.assertIn("fixture\n", self.pair.smbclient(f"{OFFICE}/office", "get file -", "carol%secret"))
         self.assertRegex(self.pair.hapair("beta", "pool", "exec", "office", "--", "id", "carol"), "uid=70000.*sales")
 

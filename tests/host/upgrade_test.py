@@ -28,11 +28,26 @@ from world.layout import NODES, partner_of  # noqa: E402
 
 FIXTURES = {release: ROOT / f"tests/host/{name}-release.tar.gz"
             for release, name in (("e7fd02a", "first"), ("8934805", "second"), ("23cdf917", "third"),
-                                  ("276b64d5", "fourth"))}
+                                  ("276b64d5", "fourth"), ("4e75b9d8", "fifth"))}
+SURVIVOR_FIXTURE = ROOT / "tests/host/fifth-release-survivor.tar.gz"
+TARGET_FIXTURE = ROOT / "tests/host/fifth-release-target.tar.gz"
 
 
-def released_build(release="e7fd02a"):
-    return Path(subprocess.check_output([ROOT / "tests/released-build", release], text=True).strip())
+def released_build(*release):
+    """By default the last release."""
+    return Path(subprocess.check_output([ROOT / "tests/released-build", *release], text=True).strip())
+
+
+def unpack(fixture, pair):
+    with tarfile.open(fixture) as archive:
+        for member in archive:
+            path = pair.folder / member.name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            content = archive.extractfile(member).read()
+            if member.name.endswith("hapair.json"):
+                content = content.replace(b"@FOLDER@", bytes(pair.folder))
+            path.write_bytes(content)
+            path.chmod(0o600)
 
 
 class Local(unittest.TestCase):
@@ -225,18 +240,11 @@ class StoredData(Local):
     """The fixtures are written by tests/host/save_fixtures.py."""
 
     release = "e7fd02a"
+    owner_on_disk = "beta"
 
     def setUp(self):
         super().setUp()
-        with tarfile.open(FIXTURES[self.release]) as archive:
-            for member in archive:
-                path = self.pair.folder / member.name
-                path.parent.mkdir(parents=True, exist_ok=True)
-                content = archive.extractfile(member).read()
-                if member.name.endswith("hapair.json"):
-                    content = content.replace(b"@FOLDER@", bytes(self.pair.folder))
-                path.write_bytes(content)
-                path.chmod(0o600)
+        unpack(FIXTURES[self.release], self.pair)
 
     def json_of(self, node, *words):
         done = self.pair.hapair(node, *words, "--json")
@@ -248,11 +256,11 @@ class StoredData(Local):
         report, = (self.pair.folder / "beta/state/drills").glob("*/report.json")
         self.assertEqual(self.json_of("beta", "drill", "report"), [json.loads(report.read_text())])
         self.assertIn(report.parent.name, self.pair.hapair("beta", "drill", "report", "--format", "html").stdout)
-        self.assertTrue(self.json_of("alpha", "mailbox", "check")[0]["ok"])
         owned, = self.json_of("alpha", "mailbox", "show")
-        self.assertIn('"owner": "beta"', json.dumps(owned))
+        self.assertEqual(owned["disks"][0]["pools"][0].get("owner"), self.owner_on_disk)
         self.pair.start()
         self.pair.wait_served("beta")
+        self.pair.wait("the disk passes", lambda: self.pair.hapair("alpha", "mailbox", "check").returncode == 0)
         self.assertEqual([inhibition["reason"] for inhibition in self.pair.status("beta")["inhibitions"]], ["fixture"])
         epochs = [int(event["fields"]["epoch"]) for event in stored if event["kind"] == "permit"]
         self.assertGreaterEqual(int(self.pair.pool("beta")["epoch"]), max(epochs))
@@ -308,6 +316,33 @@ class FourthStoredData(ThirdStoredData):
     release = "276b64d5"
 
 
+class FifthStoredData(ThirdStoredData):
+    release = "4e75b9d8"
+    owner_on_disk = None  # it keeps a lease for each node there, and no owner for each pool
+
+
+class StoredRecords(Local):
+    @unittest.skipIf(os.geteuid() != 0, "a container needs root")
+    def test_a_survivor_with_a_lease_serves_again_by_its_stored_proof(self):
+        """An operator has confirmed that alpha is down."""
+        unpack(SURVIVOR_FIXTURE, self.pair)
+        self.assertEqual((self.pair.folder / "beta/state/state").read_bytes()[8], 8)
+        stored = self.pair.events("beta", "permit")
+        self.pair.start_in_container("beta")
+        self.pair.wait_served("beta")
+        self.pair.wait("the permit is logged", lambda: self.pair.events("beta", "permit") != stored)
+        permit = self.pair.events("beta", "permit")[-1]
+        self.assertIn("confirmed manually", permit["text"])
+        self.assertGreaterEqual(int(permit["fields"]["epoch"]), int(stored[-1]["fields"]["epoch"]))
+
+    def test_the_number_of_an_offered_disk_stays_taken(self):
+        unpack(TARGET_FIXTURE, self.pair)
+        self.pair.script_agent("iscsi-target")
+        self.pair.change_config("alpha", lambda config: config["pools"][0]["resources"][0]["parameters"].update(
+            luns=["1 /dev/disk/by-id/other"]))
+        self.assertIn("was /dev/disk/by-id/second", self.pair.hapair("alpha", "check").stderr)
+
+
 class SourceInstallation(Local):
     def test_it_follows_the_prefix_and_needs_no_checkout(self):
         prefix = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -325,37 +360,7 @@ class SourceInstallation(Local):
         self.move_there_and_back()
 
 
-class FirstRelease(Local):
-    def test_a_rolling_upgrade_stops_no_pool(self):
-        new, old = self.pair.commands, commands_in(released_build())
-        self.pair.use_network()
-        self.pair.commands = old
-        self.start()
-        self.pair.commands = new
-        self.assertIn("too old", self.pair.hapair("alpha", "key", "rotate", "--via", self.reach_beta()).stderr)
-        for node, programs in (("beta", ("ccmd", "hapaird")), ("alpha", ("hapaird", "ccmd"))):
-            for program in programs:
-                self.pair.stop(node, program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
-                self.pair.start(program, nodes=[node])
-                for cli in (old, new):
-                    self.pair.commands = new | {"hapair": cli["hapair"]}
-                    self.wait_healthy()
-            if node == "beta":
-                self.pair.wait_partner("beta", version="0.1.0")
-        self.assert_never_stopped()
-        self.move_there_and_back()
-
-    def reach_beta(self):
-        script = self.pair.folder / "reach"
-        script.write_text(f'shift; exec {self.pair.commands["hapair"][0]} --config {self.pair.config("beta")} "$@"')
-        return f"sh {script}"
-
-    def test_it_refuses_a_rotated_key_file(self):
-        self.start()
-        self.assertEqual(self.pair.hapair("alpha", "key", "rotate", "--via", self.reach_beta()).returncode, 0)
-        self.pair.commands = commands_in(released_build())
-        self.assertEqual(self.pair.hapair("alpha", "check").returncode, 78)
-
+class LastRelease(Local):
     def test_a_c_program_built_against_its_library_still_runs(self):
         self.start()
         program = released_build() / "ccm/client/examples/ping_pong"
@@ -365,12 +370,8 @@ class FirstRelease(Local):
                    for node, role, env in (("beta", "pong", None), ("alpha", "ping", library))]
         self.assertEqual([player.wait(60) for player in players], [0, 0])
 
-
-class SecondRelease(Local):
-    release = "8934805"
-
     def test_a_rolling_upgrade_and_a_downgrade_stop_no_pool(self):
-        new, old = self.pair.commands, commands_in(released_build(self.release))
+        new, old = self.pair.commands, commands_in(released_build())
         self.pair.use_network()
         self.pair.commands = old
         self.start()
@@ -380,19 +381,13 @@ class SecondRelease(Local):
             for program in ("hapaird", "ccmd"):
                 self.pair.stop(node, program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
                 self.pair.start(program, nodes=[node])
-                self.wait_healthy()
+                for cli in (old, new):
+                    self.pair.commands = commands | {"hapair": cli["hapair"]}
+                    self.wait_healthy()
             self.assertEqual(self.pair.pool(node)["pinned_to"], "alpha")
         self.assert_never_stopped()
         self.assertEqual(self.pair.hapair("alpha", "pool", "clear", "pool-a", "--wait").returncode, 0)
         self.move_there_and_back()
-
-
-class ThirdRelease(SecondRelease):
-    release = "23cdf917"
-
-
-class FourthRelease(SecondRelease):
-    release = "276b64d5"
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Pairs in which beta runs an earlier release, which tests/released-build builds.
+"""Pairs in which beta runs the last release, which tests/released-build builds.
 
 usage: mixed_releases_test.py BUILD_FOLDER [TEST...]"""
 
@@ -11,7 +11,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
 from driver.namespaces import NamespacePair  # noqa: E402
-from world.layout import POOLS  # noqa: E402
 from world.world import programs_below  # noqa: E402
 
 
@@ -22,19 +21,18 @@ def script(path, text):
 
 class Mixed(unittest.TestCase):
     old_programs = ["ccmd", "hapaird"]
-    release = "e7fd02a"
 
     def start(self, agent, change=lambda node, configuration: None, **shape):
         self.pair = NamespacePair(BUILD_FOLDER, agent, change, **shape)
         self.addCleanup(self.pair.close)
         self.alpha, self.beta = self.pair.nodes
         self.pair.start(lambda: self.install_release(Path(self.pair.world.layout.programs)))
-        for node in (self.alpha,) if self.release == Mixed.release else self.pair.nodes:
+        for node in self.pair.nodes:
             self.pair.wait(f"the device of {node.node} is ok", lambda: [
                 device["health"] for device in node.ask("status").get("fence_health", [])] == ["ok"])
 
     def install_release(self, programs):
-        folder = subprocess.check_output([ROOT / "tests/released-build", self.release], text=True).strip()
+        folder = subprocess.check_output([ROOT / "tests/released-build"], text=True).strip()
         for name, path in programs_below(folder, self.old_programs).items():
             (programs / name).rename(programs / f"{name}.alpha")
             shutil.copy2(path, programs / f"{name}.beta")
@@ -52,12 +50,7 @@ class Mixed(unittest.TestCase):
 
 class Released(Mixed):
     def test_each_node_takes_over_from_the_other_and_gives_back(self):
-        def patient(node, configuration):
-            if node == "beta":
-                configuration["takeover"] = {"hold_ms": 4000}  # as CHANGELOG.md advises
-        self.start("fence_ipmilan", patient)
-        self.assertEqual(self.beta.ask("status")["fence_health"] == [],
-                         "hapaird" in self.old_programs and self.release == Released.release)
+        self.start("fence_ipmilan")
         self.assertFalse(self.alpha.ask("status")["configuration_differs"])
         for victim, survivor in (self.pair.nodes, reversed(self.pair.nodes)):
             victim.fault("power-off")
@@ -65,12 +58,6 @@ class Released(Mixed):
             victim.fault("power-on")
             self.pair.wait_home()
         self.pair.verify()
-
-
-class ReleasedSplit(Mixed):
-    def test_a_split_leaves_one_survivor(self):
-        self.start("fence_ipmilan")
-        self.split()
 
 
 class ReleasedCcmd(Released):
@@ -81,9 +68,7 @@ class ReleasedHapaird(Released):
     old_programs = ["hapaird"]
 
 
-class ThirdRelease(Released):
-    release = "23cdf917"
-
+class ReleasedSplit(Mixed):
     def test_a_split_leaves_one_survivor(self):
         self.start("ipmi")
         self.assertEqual(self.split(), "beta")
@@ -94,24 +79,6 @@ class ThirdRelease(Released):
                 configuration["takeover"] = {"silence_ms": 4500}
         self.start("ipmi", patient)
         self.assertEqual(self.split(), "alpha")
-
-
-class FourthRelease(ThirdRelease):
-    release = "276b64d5"
-
-
-class SecondRelease(ThirdRelease):
-    release = "8934805"
-
-    def test_a_replicated_pool_is_refused_and_disturbs_no_other(self):
-        def replicates(_node, configuration):
-            configuration["pools"].append({"name": "copied", "home": "alpha", "resources": [
-                {"name": "drbd", "type": "ocf:hapair:drbd", "parameters": {"resource": "copied", "minor": 100}}]})
-        self.start("ipmi", replicates, own_agents=True)
-        self.pair.wait("health names the release", lambda: "upgrade beta" in self.alpha.run("hapair health")[1])
-        self.alpha.fault("power-off")
-        self.pair.wait_served(POOLS[0].name, "beta")
-        self.pair.verify()
 
 
 if __name__ == "__main__":

@@ -183,7 +183,7 @@ class Iscsi(Block):
         del self.resources.parameters_of("target")["reservations"]  # as in a pool of an earlier release
         self.machine.script("hapair drbd create luns --yes\nhapair drbd first luns --yes")
         largest_kib = int(self.machine.must("cat /sys/block/drbd101/queue/max_hw_sectors_kb"))
-        expect(largest_kib > 4 or self.machine.holds("test -d /root/released"), "a new device takes large writes")
+        expect(largest_kib > 4, "a new device takes large writes")
         super().start()
 
     def reload(self):
@@ -303,8 +303,6 @@ def scenario(lab, built, given):
     if not given.case and not given.release:
         check_file_system_errors(machine)
     config, connect_commands = set_up(machine)
-    for resource in config["pools"][0]["resources"] if given.release else ():
-        resource["type"] = resource["type"].replace("hapair:filesystem", "heartbeat:Filesystem")
     show(f"the pools are configured: {time.monotonic() - began:.0f} s")
     failed = []
     for case in given.case or CASES:

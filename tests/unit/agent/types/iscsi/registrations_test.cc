@@ -59,6 +59,21 @@ TEST(Registrations, OnlyAReservationOfAllRegistrantsOutlastsItsHolder) {
     EXPECT_EQ(only_those_of({"two"}, {{"one", "", 1, type}, {"two", "", 2}}), (Registrations{{"two", "", 2, left}}));
 }
 
+TEST(ReservationFolder, ReadsWhatRelease5Keeps) {
+  const test::TempFolder folder;
+  for (const char* part : {"current", "previous"}) std::filesystem::create_directory(folder / part);
+  // LIO has written the first. 0.5.0 has rewritten the second, after an initiator was removed.
+  folder.write("current/aptpl_a", "");
+  folder.write("previous/aptpl_a", saved_text());
+  folder.write("current/aptpl_b",
+               std::string("PR_REG_START: 0\ninitiator_node=iqn.2026-01.org.example:two\ninitiator_sid=\nsa_res_key=2\n"
+                           "res_holder=1\nres_type=08\nres_all_tg_pt=1\nPR_REG_END: 0\n") +
+                   '\0');
+  const ReservationFolder reservations(folder.path(), "unused");
+  EXPECT_EQ(reservations.read("a").value().size(), 2U);
+  EXPECT_EQ(reservations.read("b"), (Registrations{{"iqn.2026-01.org.example:two", "", 2, 8, true}}));
+}
+
 TEST(Registrations, DamageIsRefused) {
   for (const auto& [right, wrong] : {std::pair<std::string, std::string>{"sa_res_key=2", "sa_res_key=x"},
                                      {"res_holder=0", "res_holder=1\nres_type=05"},
