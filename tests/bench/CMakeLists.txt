@@ -1,4 +1,4 @@
-# Measured by hand or by the scripts of this folder; nothing here is a test.
+# Programs for the scripts of this folder.
 hapair_program(copy SOURCES copy.cc LINKS hapair_ccm_base)
 hapair_program(bare_beat SOURCES bare_beat.cc)
 # It contains the C library, so that a test VM needs only this file.

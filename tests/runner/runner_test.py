@@ -3,6 +3,7 @@
 import contextlib
 import io
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,6 +15,7 @@ from execution import Execution
 from history import History
 from selection import remaining
 from stage import Stage, Tier
+from stages import all_stages
 from summary import skips_in
 from vm_stages import full_vm_stages
 
@@ -183,6 +185,17 @@ class FullRun(WithHistory):
         self.history().add("long", "stopped", 7200)
         execution = self.execute([stage("long"), stage("short")], budget_s=3600)
         self.assertEqual((execution.postponed, execution.passed), (["long"], ["short"]))
+
+    def test_every_benchmark_of_the_manual_is_in_a_stage(self):
+        commands = [command for each in all_stages(1, Path()) for command in each.commands]
+        named = re.findall(r"(?m)(?:^|`)(tests/[^`\n]+)", (ROOT / "docs/benchmarks.md").read_text())
+        self.assertGreater(len(named), 10)
+        for line in named:
+            words = line.split()
+            program = words[:1 if line.startswith("tests/bench/") else 2]
+            needed = {*re.findall(r"--outage|--defaults", line), *re.findall(r"--case (\S+)", line)}
+            self.assertTrue(any(command[:len(program)] == program and needed <= set(command) for command in commands),
+                            line)
 
     def test_every_case_of_the_split_suites_is_in_one_stage(self):
         sys.path.append(str(ROOT / "tests"))

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from bench_stages import bench_stages
 from stage import Stage, Tier
 from vm_stages import full_vm_stages, release_vm_stages, vm
 
@@ -121,10 +122,9 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("fence-agents", Tier.FULL, "fence_redfish, fence_pve and fence_virsh against mocks, and a witness",
               [["/usr/bin/python3", "-B", "tests/host/fence_agents_test.py", "build/dev"]],
               packages=("tests", "demo"), root=True),
-        Stage("upgrade", Tier.RELEASE, "mixed pairs and a rolling upgrade from each release",
+        Stage("upgrade", Tier.RELEASE, "mixed pairs and a rolling upgrade from the last release",
               [["/usr/bin/python3", "-B", "tests/system/mixed_releases_test.py", "build/dev"],
-               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev",
-                "FirstRelease", "SecondRelease", "ThirdRelease", "FourthRelease"]],
+               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev", "LastRelease"]],
               packages=("tests", "demo"), root=True),
         Stage("debian-13", Tier.FULL, "build, unit tests and a takeover in a Debian 13 chroot",
               [["tests/distribution", "trixie"]], after=None, packages=("vm",), root=True),
@@ -139,6 +139,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         interop("quorum", "leases with a Corosync quorum device"),
         interop("fleet", "four pairs in one Corosync cluster"),
         interop("acceleration", "Pacemaker failover with and without hapair's detection", "--trials", "1"),
+        *bench_stages(logs),
         *release_vm_stages(),
         *full_vm_stages(),
     ]

@@ -43,9 +43,8 @@ class Contender:
         return next(pool.name for pool in POOLS if pool.home == self.victim)
 
     def signal_bmc(self, number):
-        for node, simulator in zip(NODES, getattr(self.pair.world, "simulators", ())):
-            if node == self.victim:
-                simulator.send_signal(number)
+        if simulator := getattr(self.pair.world, "simulators", {}).get(self.victim):
+            simulator.send_signal(number)
 
     # --- of each system ---
 
