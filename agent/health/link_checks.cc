@@ -110,6 +110,15 @@ std::string partner_sentence(const StatusReply& status, const HealthFacts& facts
          (held_by_apply(status) ? "is out of reach while the links change" : trouble_of(status).phrase);
 }
 
+bool never_showed_partner(const StatusReply& status, const control::v1::NetworkStatus& network) {
+  constexpr std::uint64_t kPatienceUs = 5'000'000;
+  const std::string& verdict = status.partner_status().verdict();
+  // The one heartbeat may be an old one, on a copy of the disk.
+  return (verdict == Verdict::alive || verdict == Verdict::interconnect_lost) && network.is_disk() &&
+         network.state() == ccm::NetworkState::silent && network.heard() <= 1 &&
+         network.sent() * network.pace_us() >= kPatienceUs;
+}
+
 void check_links(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
   check_partner(status, facts, findings);
   const std::string& verdict = status.partner_status().verdict();
@@ -123,6 +132,14 @@ void check_links(const StatusReply& status, const HealthFacts& facts, Findings& 
   }
   for (const auto& network : status.ccm().networks()) {
     if (network.state() == ccm::NetworkState::beats) continue;
+    if (never_showed_partner(status, network)) {
+      findings.alarm(Effect::endangers,
+                     {"links", "",
+                      fmt::format("mailbox disk {} has never shown the heartbeats of {}, so it may not be shared",
+                                  network.name(), status.partner()),
+                      run_on(status.partner(), "hapair mailbox check", "make sure that both nodes reach this disk")});
+      continue;
+    }
     findings.warn(Effect::none,
                   {"links", "",
                    fmt::format("{} {} {}", network.is_disk() ? "mailbox disk" : "network", network.name(),

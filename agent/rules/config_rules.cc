@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include "agent/rules/disk_name_rules.h"
 #include "agent/rules/disk_record.h"
 #include "agent/rules/fence_option_rules.h"
 #include "agent/types/other/other_setup.h"
@@ -51,6 +52,7 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   for (const Conflict& conflict : result.conflicts)
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
   for (const auto& [resource, text] : result.storage.outside) refuse(resource, text);
+  std::ranges::move(kernel_disk_names(config), std::back_inserter(problems));
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
   check_fence_options(config, options.expected_files, result.found);
   return result;

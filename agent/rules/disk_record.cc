@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 #include "agent/base/os/text.h"
+#include "agent/storage/disk_names.h"
 #include "agent/types/files/settings.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/replace_file.h"
@@ -47,9 +48,10 @@ std::vector<std::pair<ResourceId, OfferedDisk>> disks_in(const PoolList& pools) 
   return disks;
 }
 
-// An identity that was written out may follow its data to another device.
+// An identity that was written out may follow its data to another device. Any may follow it to its lasting name.
 bool is_same_disk(const OfferedDisk& old, const OfferedDisk& disk) {
-  return old.identity == disk.identity && (disk.identity_given || old.device == disk.device);
+  return old.identity == disk.identity &&
+         (disk.identity_given || old.device == disk.device || lasting_path(old.device) == disk.device);
 }
 
 }  // namespace

@@ -12,7 +12,8 @@ set(layers layers.cc drbd/drbd_layer.cc lvm/lvm_layer.cc other/md_layer.cc other
            zfs/zfs_identity.cc zfs/zfs_label.cc zfs/zfs_output.cc)
 list(TRANSFORM layers PREPEND ../types/)
 hapair_library(hapair_agent_storage UNITY
-  SOURCES conflicts.cc holders.cc member_search.cc pool_disks.cc resolver.cc storage_checker.cc storage_survey.cc
+  SOURCES disk_names.cc
+          conflicts.cc holders.cc member_search.cc pool_disks.cc resolver.cc storage_checker.cc storage_survey.cc
           identification.cc tool_output.cc tool_reports.cc usage.cc write_caches.cc ${layers}
   LINKS Threads::Threads fmt::fmt hapair_agent_superblock
   PUBLIC_LINKS PkgConfig::SYSTEMD hapair_agent_core hapair_agent_mounts hapair_agent_os hapair_ccm_base)

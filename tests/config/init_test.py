@@ -119,11 +119,12 @@ class Replicated(Start):
                          without=("--pool", *without))
 
     def test_both_nodes_get_the_same_resource_and_the_commands_for_the_first_copy(self):
-        answer = json.loads(self.with_pool("drbd=alpha=/dev/sdb,drbd=beta=/dev/sdc", "--json").stdout)
+        answer = json.loads(self.with_pool("drbd=alpha=/dev/disk/by-id/b,drbd=beta=/dev/disk/by-id/c", "--json").stdout)
         self.assertEqual([command.split("  ")[0] for command in answer["drbd"]],
                          ["hapair drbd create p", "hapair drbd first p --mkfs"])
         for name in ("hapair.json", "hapair.beta.json"):
-            for text in ('"disk": "alpha=/dev/sdb beta=/dev/sdc"', '"addresses": "alpha=10.11.0.1 beta=10.11.0.2"',
+            for text in ('"disk": "alpha=/dev/disk/by-id/b beta=/dev/disk/by-id/c"',
+                         '"addresses": "alpha=10.11.0.1 beta=10.11.0.2"',
                          '"device": "/dev/drbd100"'):
                 self.assertIn(text, self.read(name))
         self.assert_belong_together()
@@ -133,12 +134,12 @@ class Replicated(Start):
             os.chmod(self.files.write(f"ocf/resource.d/hapair/{agent}", "#!/bin/sh\n"), 0o755)
         for layer, text in (("lvm=vg/data", '"device": "/dev/vg/data"'),
                             ("zfs=tank/data", '"importargs": "-d /dev/drbd100"')):
-            answer = json.loads(self.with_pool(f"drbd=/dev/sdb,{layer}", "--json").stdout)
+            answer = json.loads(self.with_pool(f"drbd=/dev/disk/by-id/b,{layer}", "--json").stdout)
             self.assertIn("first p --mkfs", answer["drbd"][1])
             self.assertIn(text, self.read("hapair.json"))
 
     def test_a_witness_covers_a_loss_of_mains_power_even_without_a_fence_device(self):
-        answer = json.loads(self.with_pool("drbd=/dev/sdb", "--mailbox", "/dev/sdw", "--json",
+        answer = json.loads(self.with_pool("drbd=/dev/disk/by-id/b", "--mailbox", "/dev/disk/by-id/w", "--json",
                                            without=("--fence", "--partner-fence")).stdout)
         self.assertIn('"arbiter": "mailbox"', self.read("hapair.json"))
         self.assertFalse({"standby-copy-lost", "replication-lost"} & {each["kind"] for each in answer["uncovered"]})
@@ -149,20 +150,20 @@ class Replicated(Start):
 
     def test_it_says_what_would_hold_the_writes(self):
         def uncovered(*more):
-            answer = json.loads(self.with_pool("drbd=/dev/sdb", "--json", *more).stdout)
+            answer = json.loads(self.with_pool("drbd=/dev/disk/by-id/b", "--json", *more).stdout)
             return {each["kind"] for each in answer["uncovered"]} - {"storage-stalled"}
         self.assertEqual(uncovered(), {"replication-lost", "standby-copy-lost", "returns-alone"})
         self.assertEqual(uncovered("--link", "10.12.0.1=10.12.0.2"), {"standby-copy-lost", "returns-alone"})
-        shared = "name=q,home=beta,device=/dev/sdc,directory=/srv/q,ip=192.0.2.77/24"
+        shared = "name=q,home=beta,device=/dev/disk/by-id/c,directory=/srv/q,ip=192.0.2.77/24"
         self.assertIn("mains-lost", uncovered("--pool", shared))
 
     def test_what_cannot_work_is_refused_with_its_cause(self):
         for storage, without, cause in (
-                ("drbd=/dev/sdb", ("--fence", "--partner-fence"), "need a fence device that switches power"),
+                ("drbd=/dev/disk/by-id/b", ("--fence", "--partner-fence"), "need a fence device that switches power"),
                 ("drbd=r0", (), "also give its device"),
-                ("drbd=/dev/sdb,device=/dev/sdc", (), "remove device="),
-                ("drbd=/dev/sdb,lvm=vg/lv,lun=/dev/sdc", (), "is not replicated"),
-                ("drbd=alpha=/dev/sdb", (), "NODE=PATH for both nodes"),
+                ("drbd=/dev/disk/by-id/b,device=/dev/disk/by-id/c", (), "remove device="),
+                ("drbd=/dev/disk/by-id/b,lvm=vg/lv,lun=/dev/disk/by-id/c", (), "is not replicated"),
+                ("drbd=alpha=/dev/disk/by-id/b", (), "NODE=PATH for both nodes"),
                 ("drbd=/dev/sd;b", (), "a path below /dev")):
             with self.subTest(storage):
                 done = self.with_pool(storage, without=without)

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import recipes_test
 
-FILES = "device=/dev/sdx,directory=/srv/p"
-ISCSI = "device=/dev/sdx,ip=192.0.2.10/24,service=iscsi"
+FILES = "device=/dev/disk/by-id/x,directory=/srv/p"
+ISCSI = "device=/dev/disk/by-id/x,ip=192.0.2.10/24,service=iscsi"
 USAGE, EX_CONFIG = 2, 78
 
 
@@ -52,7 +52,7 @@ class Misread(recipes_test.WithAgents):
                 (f"{FILES},ip=127.0.0.9/8", EX_CONFIG, "loopback"),
                 (f"{FILES},ip=224.0.0.1/24", EX_CONFIG, "multicast"),
                 (f"{FILES},ip=ff02::1/64", EX_CONFIG, "multicast"),
-                *((f"device=/dev/sdx,directory={folder}", EX_CONFIG, "the system needs")
+                *((f"device=/dev/disk/by-id/x,directory={folder}", EX_CONFIG, "the system needs")
                   for folder in ("/var/lib/hapair", "/run/hapair/", "/usr/lib", "/var/log", self.file.parent,
                                  "/etc/lvm", "/var/lib/drbd", "/usr/lib/modules/x", "/var/lib/samba/private"))):
             with self.subTest(pool=pool):
@@ -101,8 +101,8 @@ class Misread(recipes_test.WithAgents):
             def identities(storage, service=service, keys=keys):
                 said = self.said(f"{storage},ip=192.0.2.10/24,service={service}{keys}", 0)
                 return set(re.findall(r"(?:serial|uuid|fsid)=([\w-]+)", self.file.read_text())), said
-            for one, other in (("device=/dev/sdx", "device=/dev/sdy"), ("lvm=vg0/a", "lvm=vg0/b"),
-                               ("drbd=/dev/sdx", "drbd=/dev/sdy")):
+            for one, other in (("device=/dev/disk/by-id/x", "device=/dev/disk/by-id/y"), ("lvm=vg0/a", "lvm=vg0/b"),
+                               ("drbd=/dev/disk/by-id/x", "drbd=/dev/disk/by-id/y")):
                 with self.subTest(service=service, storage=one):
                     first, _ = identities(one)
                     self.assertEqual(identities(one)[0], first)

@@ -49,7 +49,7 @@ class Nfs(unittest.TestCase):
                               capture_output=True, text=True, check=True, stdin=subprocess.DEVNULL).stdout
 
     def printed(self, clients, exports):
-        settings = ",".join([f"name=p,home=alpha,device=/dev/sdx,directory={self.pool},ip=10.1.0.1/24,service=nfs",
+        settings = ",".join([f"name=p,home=alpha,device=/dev/vg/data,directory={self.pool},ip=10.1.0.1/24,service=nfs",
                              f"clients={clients}", *(f"export={line}" for line in exports)])
         told = self.run_with_names(f"{apply_test.BUILD_FOLDER}/agent/cli/hapair", "init", "--force", "--json", "--dir",
                                    self.folder / "etc", "--node", "alpha", "--partner", "beta", "--link",

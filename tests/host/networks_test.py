@@ -388,7 +388,7 @@ class MailboxDisk(unittest.TestCase):
             self.write(2, data)
             self.assertEqual(self.show(), (0, "", {"alpha": "beats", "beta": state}))
             checked = self.pair.hapair("alpha", "mailbox", "check")
-            self.assertEqual(checked.returncode, 0 if state == "blank" else 1, checked.stderr)
+            self.assertEqual(checked.returncode, 1, checked.stderr)
         header = self.read(0)
         self.write(0, bytes(self.BLOCK))
         code, problem, nodes = self.show()

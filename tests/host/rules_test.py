@@ -131,7 +131,7 @@ class ManySequences(Sequences):
 
 class Shares(WithoutDaemons):
     def test_an_unreplicated_lun_is_refused_by_every_command(self):
-        pool = "name=luns,home=alpha,drbd=/dev/sdx,ip=10.88.1.100/24,service=iscsi"
+        pool = "name=luns,home=alpha,drbd=/dev/disk/by-id/x,ip=10.88.1.100/24,service=iscsi"
         spare = self.pair.disk("spare")
         self.set_up(pool)
         refusals = [self.init([f"{pool},lun={spare}"], "--dir", "/run/trial"),
@@ -150,7 +150,7 @@ class Shares(WithoutDaemons):
                       self.change("share", "add", "luns", "lun=/run/disks/local", status=78).stderr)
 
     def test_a_wider_access_is_announced_and_never_follows_from_a_removal(self):
-        self.set_up("name=files,home=alpha,device=/dev/sdx,directory=/srv/files,ip=10.88.1.100/24,service=nfs")
+        self.set_up("name=files,home=alpha,device=/dev/disk/by-id/x,directory=/srv/files,ip=10.88.1.100/24,service=nfs")
         self.assertNotIn("widens", self.change("share", "add", "files", "clients=10.88.1.128/25(ro)", status=0).stdout)
         self.assertIn("could write /srv/files through the entry for 10.88.1.0/24",
                       self.change("share", "remove", "files", "clients=10.88.1.128/25", status=78).stderr)
@@ -159,14 +159,14 @@ class Shares(WithoutDaemons):
         self.change("share", "remove", "files", "clients=10.88.1.128/25", status=0)
 
     def test_a_name_that_is_not_there_is_not_removed_while_other_steps_are_pending(self):
-        self.set_up("name=office,home=alpha,device=/dev/sdx,directory=/srv/p,ip=10.88.1.100/24,service=smb,"
+        self.set_up("name=office,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=smb,"
                     "share=a,share=b")
         self.assertIn("has no share=c", self.change("share", "remove", "office", "share=c", status=1).stderr)
         self.edit("alpha", '"a",', "")
         self.change("share", "remove", "office", "share=a", status=0)  # beta still has it
 
     def test_a_pool_of_the_third_release_can_be_added_again(self):
-        pool = "name=office,home=alpha,device=/dev/sdx,directory=/srv/p,ip=10.88.1.100/24,service=smb"
+        pool = "name=office,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=smb"
         self.set_up(pool)
         self.install(self.text("alpha").replace("hapair:filesystem", "heartbeat:Filesystem").replace(
             '"fstype": "xfs"', '"fstype": "xfs", "options": "dirsync", "force_unmount": "safe"'))
@@ -175,9 +175,9 @@ class Shares(WithoutDaemons):
         self.assertEqual(self.text("alpha"), before)
 
     def test_a_pool_gets_its_old_identity_only_on_request(self):
-        self.set_up("name=first,home=alpha,device=/dev/sdw,directory=/srv/first")
+        self.set_up("name=first,home=alpha,device=/dev/disk/by-id/w,directory=/srv/first")
         for service in ("iscsi", "nvme", "nfs,directory=/srv/p,export=/srv/p/x *(rw)"):
-            pool = f"name=p,home=alpha,device=/dev/sdx,ip=10.88.1.100/24,service={service}"
+            pool = f"name=p,home=alpha,device=/dev/disk/by-id/x,ip=10.88.1.100/24,service={service}"
             self.change("pool", "add", pool, status=0)
             first = self.text("alpha")
             self.change("pool", "add", pool, status=0)
@@ -288,18 +288,18 @@ class Edits(unittest.TestCase):
         return "" if outcomes()[-1]["kind"] == "reloaded" else outcomes()[-1]["text"]
 
     def test_a_number_is_not_given_to_another_disk_even_after_a_restart(self):
-        self.start(["0 /dev/sdx", "1 /dev/sdy"])
-        self.assertIn("number 1 of", self.reload(["0 /dev/sdx", "1 /dev/sdz serial=new"]))
-        self.assertEqual(self.reload(["0 /dev/sdx"]), "")
+        self.start(["0 /dev/disk/by-id/x", "1 /dev/disk/by-id/y"])
+        self.assertIn("number 1 of", self.reload(["0 /dev/disk/by-id/x", "1 /dev/disk/by-id/z serial=new"]))
+        self.assertEqual(self.reload(["0 /dev/disk/by-id/x"]), "")
         record = self.pair.folder / "alpha/state/offered-disks"
         self.assertRegex(record.read_text(), r"^# hapair offered disks 1\n"
-                                             r"iqn.2026-01.org.example:t 0 [-\w]{36} /dev/sdx\n"
-                                             r"iqn.2026-01.org.example:t 1 [-\w]{36} /dev/sdy\n$")
+                                             r"iqn.2026-01.org.example:t 0 [-\w]{36} /dev/disk/by-id/x\n"
+                                             r"iqn.2026-01.org.example:t 1 [-\w]{36} /dev/disk/by-id/y\n$")
         self.pair.stop("alpha", "hapaird", signal.SIGUSR2)
         self.pair.start("hapaird", nodes=["alpha"])
         self.pair.wait_served("alpha")
-        self.assertIn("was /dev/sdy", self.reload(["0 /dev/sdx", "1 /dev/sdz"]))
-        self.assertEqual(self.reload(["0 /dev/sdx", "1 /dev/sdy", "2 /dev/sdz"]), "")
+        self.assertIn("was /dev/disk/by-id/y", self.reload(["0 /dev/disk/by-id/x", "1 /dev/disk/by-id/z"]))
+        self.assertEqual(self.reload(["0 /dev/disk/by-id/x", "1 /dev/disk/by-id/y", "2 /dev/disk/by-id/z"]), "")
         self.pair.wait("the new number is recorded", lambda: " 2 " in record.read_text())
 
     def test_a_file_with_a_lun_outside_its_pool_starts_and_is_critical(self):

@@ -323,17 +323,15 @@ class FifthStoredData(ThirdStoredData):
 
 class StoredRecords(Local):
     @unittest.skipIf(os.geteuid() != 0, "a container needs root")
-    def test_a_survivor_with_a_lease_serves_again_by_its_stored_proof(self):
+    def test_a_survivor_with_a_lease_serves_again_and_keeps_its_proof(self):
         """An operator has confirmed that alpha is down."""
         unpack(SURVIVOR_FIXTURE, self.pair)
         self.assertEqual((self.pair.folder / "beta/state/state").read_bytes()[8], 8)
-        stored = self.pair.events("beta", "permit")
+        epoch = self.pair.events("beta", "permit")[-1]["fields"]["epoch"]
         self.pair.start_in_container("beta")
         self.pair.wait_served("beta")
-        self.pair.wait("the permit is logged", lambda: self.pair.events("beta", "permit") != stored)
-        permit = self.pair.events("beta", "permit")[-1]
-        self.assertIn("confirmed manually", permit["text"])
-        self.assertGreaterEqual(int(permit["fields"]["epoch"]), int(stored[-1]["fields"]["epoch"]))
+        self.pair.wait_partner("beta", known_down=True)
+        self.assertEqual((str(self.pair.pool("beta")["epoch"]), self.pair.pool("beta")["leased"]), (epoch, True))
 
     def test_the_number_of_an_offered_disk_stays_taken(self):
         unpack(TARGET_FIXTURE, self.pair)

@@ -4,6 +4,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/pair_apply.cc apply/pair_file.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
           apply/daemon_control.cc apply/settling.cc apply/backup_commands.cc apply/backup_file.cc apply/grow_command.cc
           apply/node_growth.cc apply/backup_collection.cc apply/node_restore.cc apply/restore_command.cc apply/shared_disks.cc
+          apply/disk_evidence.cc apply/shared_mailboxes.cc mailbox/mailbox_mark.cc setup/lasting_names.cc
           apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc

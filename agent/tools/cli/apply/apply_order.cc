@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 #include <utility>
+#include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -38,6 +39,8 @@ void add_preparation(const std::array<NodePlan, 2>& plans, bool verify, std::vec
   for (const std::string& disk : plans[kOwnNode].new_mailbox_disks)
     mailbox.what.push_back("initialize the mailbox disk " + disk + ", if it is blank");
   if (!mailbox.what.empty()) steps.push_back(std::move(mailbox));
+  if (!mailboxes_to_compare(plans).empty())
+    steps.push_back({kPartnerNode, ApplyStep::read_mailbox_mark, {"check that the mailbox disks are shared"}});
 }
 
 }  // namespace

@@ -16,8 +16,10 @@
 #include "agent/rules/fence_option_rules.h"
 #include "agent/tools/cli/apply/config_text.h"
 #include "agent/tools/cli/apply/daemon_control.h"
+#include "agent/tools/cli/apply/disk_evidence.h"
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "agent/types/pool_usages.h"
@@ -129,13 +131,11 @@ std::optional<agent::AgentConfig> previous_config(const Common& common, const No
 }
 
 // After an edit, the file of a node that does not run may have a new disk already.
-void plan_shared_disks(const std::vector<agent::ServedStorage::SharedDisk>& disks,
+void plan_shared_disks(const std::vector<agent::ServedStorage::SharedDisk>& disks, const agent::AgentConfig& next,
                        const std::optional<agent::AgentConfig>& previous, NodePlan& plan) {
   const agent::Usages used =
       previous && plan.activation != Activation::start ? agent::usages_in(previous->pools) : agent::Usages();
-  for (const auto& disk : disks)
-    plan.shared_disks[disk.path] = {disk.identity, disk.sectors,
-                                    std::ranges::count(used, disk.path, &agent::Usage::name) == 0};
+  plan.shared_disks = see_shared_disks(disks, next.pools, used);
 }
 
 void check_delivery(const Common& common, const Delivery& delivery, const agent::AgentConfig& next, NodePlan& plan) {
@@ -144,7 +144,7 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
   }
   NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets});
   const auto previous = previous_config(common, plan);
-  plan_shared_disks(checked.shared_disks, previous, plan);
+  plan_shared_disks(checked.shared_disks, next, previous, plan);
   if (previous) {
     agent::ChangeFindings change = agent::check_change(*previous, next);
     std::ranges::move(change.problems, std::back_inserter(plan.problems));
@@ -244,6 +244,8 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
                       read_file(node_name_file(common), 1024) != delivery.node + "\n";
   plan.has_state = has_state_file(next);
   plan.new_mailbox_disks = new_mailbox_disks(common, next);
+  plan.shows_sharing = true;
+  plan.doubtful_mailboxes = doubtful_mailboxes(common, next);
   plan.initramfs = initramfs_is_stale(next, plan.needs_key);
   plan.problems = staged.shown(std::move(plan.problems));
   plan.warnings = staged.shown(std::move(plan.warnings));

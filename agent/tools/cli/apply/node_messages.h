@@ -6,6 +6,7 @@
 #include <expected>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,9 @@ enum class ApplyStep : std::uint8_t {
   collect_files,  // answers CollectedFiles
   plan_restore,   // answers RestorePlan, and changes nothing
   has_shares,     // answers whether the file or hapaird still has the entries `text` of a pool
+  // The rest needs 0.6.0.
+  lasting_name,       // answers the lasting name of the disk `text`
+  read_mailbox_mark,  // answers the mark that the other node has written to the disk `mailbox`
 };
 
 struct NodeIdentity {
@@ -70,20 +74,23 @@ struct Delivery {
   std::map<std::string, FileAttributes> attributes;  // of `secrets`, in a restore
   std::vector<std::string> more_files;  // to collect, because the other node has found that they are needed
   bool resumes = false;                 // an interrupted restore may have started the daemons
+  std::size_t mailbox = 0;              // a position in ccm.mailbox_disks
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
-                                                restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes)
+                                                restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes,
+                                                mailbox)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 
-// A disk that must be the same on both nodes.
+// A disk that must be the same on both nodes, or the disks of a volume group, ZFS pool or array.
 struct SeenDisk {
   std::string identity;
   std::string sectors;
-  bool is_new = false;  // to this node's configuration
+  bool is_new = false;               // to this node's configuration
+  std::set<std::string> hardware{};  // an ID of each physical disk; "" for those without one
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SeenDisk, identity, sectors, is_new)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SeenDisk, identity, sectors, is_new, hardware)
 
 struct NodePlan {
   std::vector<std::string> problems;
@@ -107,13 +114,15 @@ struct NodePlan {
   bool initramfs = false;
   std::string outdated_node;                     // it has missed a change, as far as this node knows; may be empty
   std::vector<std::string> notes;                // on who gains access
-  std::map<std::string, SeenDisk> shared_disks;  // by path
+  std::map<std::string, SeenDisk> shared_disks;  // by path or title
+  bool shows_sharing = false;                    // it knows read_mailbox_mark
+  std::set<std::size_t> doubtful_mailboxes;      // see shared_mailboxes.h
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodePlan, problems, warnings, preparation, writes_file, records_file,
                                                 needs_key, needs_secrets, has_state, was_applied, edited, activation,
                                                 changes, removed_pools, ignored_hold, new_mailbox_disks,
                                                 changed_pools_served, links_change, held, initramfs, outdated_node,
-                                                notes, shared_disks)
+                                                notes, shared_disks, shows_sharing, doubtful_mailboxes)
 
 struct CollectedFiles {
   Backup::Files contents;

@@ -8,6 +8,7 @@
 #include <iterator>
 #include "agent/core/model/hold_cause.h"
 #include "agent/health/hold_list.h"
+#include "agent/storage/disk_names.h"
 #include "agent/tools/cli/apply/backup_collection.h"
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/apply/initramfs.h"
@@ -17,6 +18,7 @@
 #include "agent/tools/cli/apply/node_restore.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/apply/share_commands.h"
+#include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
@@ -191,6 +193,8 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::plan_restore:
     case ApplyStep::collect_files:
     case ApplyStep::has_shares:
+    case ApplyStep::lasting_name:
+    case ApplyStep::read_mailbox_mark:
     case ApplyStep::rescan:
     case ApplyStep::grow:
     case ApplyStep::collect:
@@ -207,7 +211,7 @@ std::expected<nlohmann::json, std::string> answer_request(const Common& common, 
     return std::unexpected("unknown request; install the same version of hapair on both nodes");
   const auto step = request.at("step").get<ApplyStep>();
   const auto delivery = request.at("delivery").get<Delivery>();
-  const auto lock = step > ApplyStep::plan && step != ApplyStep::has_shares
+  const auto lock = step > ApplyStep::plan && step != ApplyStep::has_shares && step != ApplyStep::lasting_name
                         ? lock_configuration(common, std::chrono::seconds(delivery.lock_wait_s))
                         : Fd();
   if (!lock) return std::unexpected(lock.error());
@@ -233,6 +237,7 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   if (step == ApplyStep::rescan) return as_json(rescan_pool(common, delivery.pool));
   if (step == ApplyStep::grow) return as_json(grow_pool(common, delivery));
   if (step == ApplyStep::has_shares) return has_all_shares(common, delivery.pool, delivery.text);
+  if (step == ApplyStep::lasting_name) return agent::lasting_path(delivery.text);
   if (step == ApplyStep::plan_restore) return as_json(plan_restore(common, delivery));
   if (step == ApplyStep::check_fresh || step == ApplyStep::restore) {
     const StepResult done =
@@ -243,6 +248,7 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   const StagedConfig staged(delivery.text, delivery.node, common.config);
   if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
   if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
+  if (step == ApplyStep::read_mailbox_mark) return as_json(mark_on_mailbox(*staged.config(), delivery.mailbox));
   if (step == ApplyStep::collect || step == ApplyStep::collect_files) {
     const auto files = collect_files(*staged.config(), delivery.more_files);
     return files && step == ApplyStep::collect ? nlohmann::json(files->contents) : as_json(files);

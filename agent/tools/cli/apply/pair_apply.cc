@@ -18,6 +18,7 @@
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/apply/settling.h"
 #include "agent/tools/cli/apply/shared_disks.h"
+#include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/setup/value_check.h"
 #include "ccm/base/join.h"
 
@@ -114,14 +115,14 @@ class PairApply {
       auto plan = answers[node].get();
       if (plan && (request_.only_removes || request_.replaces_server))
         tolerate_active_problems(common_, request_.replaces_server, *plan);
+      if (plan && request_.only_removes && plan->new_mailbox_disks.empty()) plan->doubtful_mailboxes.clear();
       for (const std::string& problem : plan ? plan->problems : std::vector{plan.error()})
         problems.push_back(nodes_.at(node).name() + ": " + problem);
       if (plan) plans_.at(node) = std::move(*plan);
     }
     key_file_ = key_file;
-    CheckFindings disks = compare_shared_disks({nodes_[kOwnNode].name(), nodes_[kPartnerNode].name()}, plans_);
-    std::ranges::move(disks.problems, std::back_inserter(problems));
-    std::ranges::move(disks.warnings, std::back_inserter(plans_[kOwnNode].warnings));
+    std::ranges::move(compare_shared_disks({nodes_[kOwnNode].name(), nodes_[kPartnerNode].name()}, plans_),
+                      std::back_inserter(problems));
     return problems;
   }
 
@@ -187,6 +188,11 @@ class PairApply {
     if (step.step == ApplyStep::release && !wait_until_connected(common_))
       return std::unexpected(
           "the nodes do not connect, so takeover stays disabled; check the links with hapair rails test");
+    if (step.step == ApplyStep::read_mailbox_mark) {
+      const StagedConfig own(request_.text, nodes_[kOwnNode].name(), common_.config);
+      if (!own.config()) return std::unexpected(joined(own.config().error(), "; "));
+      return compare_mailboxes(*own.config(), mailboxes_to_compare(plans_), node, delivery, options_.force);
+    }
     if (step.step == ApplyStep::install) {
       const auto full = with_secrets(step.node);
       if (!full) return std::unexpected(full.error());

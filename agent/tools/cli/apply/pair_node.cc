@@ -87,4 +87,11 @@ std::expected<void, std::string> PairNode::change(ApplyStep step, const Delivery
   return {};
 }
 
+std::string PairNode::lasting_path(const std::string& path) const {
+  Delivery question;
+  question.text = path;
+  const auto answer = call(ApplyStep::lasting_name, question);
+  return answer && answer->is_string() ? answer->get<std::string>() : path;
+}
+
 }  // namespace hapair::cli

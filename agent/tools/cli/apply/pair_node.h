@@ -23,6 +23,8 @@ class PairNode {
   [[nodiscard]] std::expected<void, std::string> change(ApplyStep step, const Delivery& delivery) const;
   [[nodiscard]] std::expected<CollectedFiles, std::string> collect(const Delivery& delivery) const;
   [[nodiscard]] std::expected<RestorePlan, std::string> plan_restore(const Delivery& delivery) const;
+  // Returns `path` if the node has no such name, or does not answer.
+  [[nodiscard]] std::string lasting_path(const std::string& path) const;
   [[nodiscard]] std::expected<nlohmann::json, std::string> call(ApplyStep step, const Delivery& delivery) const;
 
  private:

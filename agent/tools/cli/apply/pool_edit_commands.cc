@@ -4,6 +4,7 @@
 #include <memory>
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/setup/lasting_names.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/tools/cli/setup/protection_plan.h"
 #include "agent/tools/render/answer.h"
@@ -40,6 +41,10 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
     pool = take_pool(options.pool, plan);
   }
   if (!pool) return complain(common, {Exit::usage, pool.error()});
+  const auto on_partner = [&](const std::string& path) {
+    return options.apply.partner_down ? path : pair->partner.lasting_path(path);
+  };
+  use_lasting_replica_names(plan.node, plan.partner, on_partner, *pool);
   for (const agent::PoolConfig& old : pair->config.pools) {
     if (old.name.view() == pool->name) keep_identity(old, *pool);
   }

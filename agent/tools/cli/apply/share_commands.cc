@@ -9,6 +9,7 @@
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/share_edit.h"
+#include "agent/tools/cli/setup/lasting_names.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/tools/render/answer.h"
 #include "agent/types/resource_type.h"
@@ -89,8 +90,9 @@ std::expected<std::vector<std::string>, Failure> edit_shares(const ShareServer& 
       return std::unexpected(Failure{Exit::failed, options.pool + " admits every host now, so this would lock out the "
                                                                   "others; name all clients, and add --replace"});
     for (const std::string& entry : edit.split(value)) {
-      if (!add && !edit.remove(entry)) absent.push_back(fmt::format("{}={}", key, entry));
-      if (const auto added = add ? edit.add(entry, options.replace) : Checked(); !added)
+      const std::string lasting = key == "lun" ? with_lasting_name(entry) : entry;
+      if (!add && !edit.remove(entry) && !edit.remove(lasting)) absent.push_back(fmt::format("{}={}", key, entry));
+      if (const auto added = add ? edit.add(lasting, options.replace) : Checked(); !added)
         return std::unexpected(Failure{Exit::failed, fmt::format("{}={}: {}", key, entry, added.error())});
     }
   }

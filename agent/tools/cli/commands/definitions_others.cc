@@ -44,7 +44,8 @@ void add_mailbox(CommandLine& line) {
        .endings = endings},
       [&line, devices] { return show_mailboxes(line.common(), *devices); }, mailbox));
   which(line.add(
-      "check", {.what = "check that each disk is usable", .example = "hapair mailbox check", .endings = endings},
+      "check",
+      {.what = "check that each disk is usable and shared", .example = "hapair mailbox check", .endings = endings},
       [&line, devices] { return check_mailboxes(line.common(), *devices); }, mailbox));
 }
 

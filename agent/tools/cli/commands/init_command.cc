@@ -17,6 +17,7 @@
 #include "agent/rules/config_rules.h"
 #include "agent/tools/cli/apply/pair_apply.h"
 #include "agent/tools/cli/commands/definitions.h"
+#include "agent/tools/cli/setup/lasting_names.h"
 #include "agent/tools/cli/setup/node_survey.h"
 #include "agent/tools/cli/setup/pair_check.h"
 #include "agent/tools/cli/setup/pair_plan.h"
@@ -188,6 +189,14 @@ std::expected<std::optional<NodeSurvey>, std::string> survey_partner(const Commo
   return std::nullopt;
 }
 
+void name_replicas(const Common& common, const InitOptions& options, const PairSurvey& survey, PairPlan& plan) {
+  const auto on_partner = [&](const std::string& path) {
+    if (!survey.partner) return path;
+    return PairNode(common, plan.partner, PartnerShell(common, options.via, plan.partner)).lasting_path(path);
+  };
+  for (PlannedPool& pool : plan.pools) use_lasting_replica_names(plan.node, plan.partner, on_partner, pool);
+}
+
 ProtectionProbes probes_for(const PairSurvey& survey) {
   ProtectionProbes probes = system_probes();
   if (!survey.partner) return probes;
@@ -251,6 +260,7 @@ Exit initialise(Common common, const InitOptions& options) {
   keep_common_hardware(survey);
   if (const auto planned = plan_pair(options, survey, dialog, *plan); !planned)
     return complain(common, {Exit::usage, planned.error()});
+  name_replicas(common, options, survey, *plan);
   const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<std::string> new_identities = keep_identities(own, *plan);
@@ -333,7 +343,9 @@ void add_init(CommandLine& line) {
            "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24\n"
            "A pool can be on lvm=GROUP/VOLUME or zfs=POOL/DATASET instead of a device, and can have\n"
            "service=nfs, iscsi or nvme, with clients= and target=. init never formats a disk.\n"
-           "Without a shared disk, drbd=/dev/sdb replicates a local disk of each node."},
+           "Without a shared disk, drbd=NODE=DISK, once for each node, replicates their local disks.\n"
+           "A name such as /dev/sdb is written as the disk's name in /dev/disk/by-id. For a disk of the partner,\n"
+           "that needs --apply."},
       [&line, options] { return initialise(line.common(), *options); });
   const auto add = [&init](const char* name, auto& value, const char* what, const char* type) {
     return init.add_option(name, value, what).type_name(type);

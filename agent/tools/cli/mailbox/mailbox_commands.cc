@@ -9,13 +9,17 @@
 #include <utility>
 
 #include "agent/config/agent_config.h"
+#include "agent/storage/disk_names.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/tools/cli/mailbox/mailbox_observation.h"
 #include "agent/tools/cli/mailbox/mailbox_pools.h"
+#include "agent/tools/client/contact.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/text.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 #include "ccm/config/pair_config.h"
+#include "heartbeat/verdict.h"
 
 namespace hapair::cli {
 namespace {
@@ -24,6 +28,8 @@ namespace {
 Duration timeout_of(const ccm::NetworkConfig& disk) {
   return std::max<Duration>(5 * disk.pace, std::chrono::milliseconds(500));
 }
+// A busy partner must not fail the check.
+constexpr Duration kCheckPatience = std::chrono::seconds(2);
 // ccmd reads twice and writes once for each heartbeat.
 constexpr int kAccessesABeat = 3;
 
@@ -36,8 +42,9 @@ struct Chosen {
     const auto found = std::ranges::find(pair.networks, disk.device, &ccm::NetworkConfig::device);
     return static_cast<std::uint8_t>(found - pair.networks.begin());
   }
-  [[nodiscard]] MailboxObservation look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys) const {
-    return observe_mailbox(disk.device, of(), number_of(disk), keys.link(), timeout_of(disk));
+  [[nodiscard]] MailboxObservation look(const ccm::NetworkConfig& disk, const ccm::PairKeys& keys,
+                                        Duration least = {}) const {
+    return observe_mailbox(disk.device, of(), number_of(disk), keys.link(), std::max(least, timeout_of(disk)));
   }
   // Empty if the disk is unreadable or does not vote.
   [[nodiscard]] std::optional<PoolsOnDisk> check_ownership(const ccm::NetworkConfig& disk,
@@ -205,6 +212,23 @@ std::vector<std::string> problems_of(const ccm::NetworkConfig& disk, const Mailb
   return problems;
 }
 
+bool is_silent(const BlockObservation& block) {
+  return block.state == BlockObservation::State::blank || block.state == BlockObservation::State::stands;
+}
+
+// Only a heartbeat that advances shows a shared disk. A copy has the same area ID, and the partner's last heartbeat.
+std::string not_shown_shared(const Common& common, const std::string& partner) {
+  const OptionalStatus status = optional_status(common);
+  if (status && status->partner_status().verdict() == heartbeat::Verdict::alive)
+    return fmt::format(
+        "{0} runs, but its heartbeats do not appear here, so the disk is not shared, or {0} cannot write to it; run "
+        "hapair mailbox check there, and use a disk that both nodes reach",
+        partner);
+  return fmt::format(
+      "not shown yet to be shared, because no heartbeat of {0} advances here; check again while ccmd runs on {0}",
+      partner);
+}
+
 std::expected<ccm::PairKeys, Exit> key_of(const Common& common, const ccm::PairConfig& pair) {
   auto key = ccm::load_keys(pair.key_file);
   if (key) return *key;
@@ -265,10 +289,9 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
   const auto key = key_of(common, chosen->pair);
   if (!key) return key.error();
   std::vector<std::string> problems;
-  std::vector<std::string> notes;
   for (std::size_t i = 0; i < chosen->disks.size(); ++i) {
     const ccm::NetworkConfig& disk = chosen->disks[i];
-    const MailboxObservation observed = chosen->look(disk, *key);
+    const MailboxObservation observed = chosen->look(disk, *key, kCheckPatience);
     std::vector<std::string> found = problems_of(disk, observed);
     if (const auto pools = chosen->check_ownership(disk, observed, key->storage)) {
       const std::vector<std::string> unusable = problems_of(*pools);
@@ -279,18 +302,16 @@ Exit check_mailboxes(const Common& common, const std::vector<std::string>& devic
       found.push_back(disk.device + " and " + chosen->disks[other].device +
                       " are the same disk, so they fail together");
     }
+    if (agent::is_kernel_name(disk.device))
+      found.push_back(disk.device + " can be another disk after a boot; hapair check shows the name to use");
+    if (const BlockObservation& partner = observed.blocks[1]; observed.whole() && is_silent(partner))
+      found.push_back(disk.device + ": " + not_shown_shared(common, partner.node.text()));
     problems.insert(problems.end(), found.begin(), found.end());
-    if (name_may_move(disk.device)) {
-      notes.push_back(disk.device +
-                      ": this name may change at the next boot; use a name under /dev/disk/by-id or /dev/mapper. "
-                      "hapair never writes to a disk that is not this pair's");
-    }
     if (!common.json && found.empty()) {
       print(fmt::format("{}: ok; a direct read takes {}\n", disk.device, reads_text(observed.reads)));
     }
   }
-  if (common.json) print_json({{"ok", problems.empty()}, {"problems", problems}, {"notes", notes}});
-  for (const std::string& note : common.json ? std::vector<std::string>{} : notes) print("note: " + note + "\n");
+  if (common.json) print_json({{"ok", problems.empty()}, {"problems", problems}, {"notes", Json::array()}});
   for (const std::string& problem : problems) std::fprintf(stderr, "%s\n", problem.c_str());
   return problems.empty() ? Exit::ok : Exit::failed;
 }

@@ -138,11 +138,6 @@ std::vector<std::string> problems_of_device(const std::string& device) {
   return problems;
 }
 
-bool name_may_move(std::string_view device) {
-  constexpr std::array<std::string_view, 5> kByOrder{"/dev/sd", "/dev/vd", "/dev/xvd", "/dev/nvme", "/dev/dm-"};
-  return std::ranges::any_of(kByOrder, [device](std::string_view kind) { return device.starts_with(kind); });
-}
-
 bool same_disk(const std::string& one, const std::string& other) {
   struct stat first{};
   struct stat second{};

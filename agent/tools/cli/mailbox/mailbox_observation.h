@@ -51,8 +51,6 @@ MailboxObservation observe_mailbox(const std::string& device, const ccm::DiskPai
 
 // Checks the device's type, size, sector size and write access, but not its contents.
 std::vector<std::string> problems_of_device(const std::string& device);
-// True for a name such as /dev/sdb, which depends on the order in which the kernel finds the disks.
-bool name_may_move(std::string_view device);
 bool same_disk(const std::string& one, const std::string& other);
 
 }  // namespace hapair::cli

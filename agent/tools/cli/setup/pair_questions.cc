@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include "agent/base/os/text.h"
+#include "agent/storage/disk_names.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/types/setup/plan_text.h"
@@ -144,7 +145,7 @@ void plan_fences(const InitOptions& options, const PairSurvey& survey, Dialog& d
 // Accepts a disk's number in the printed list, or a path.
 Taken<std::string> take_disk(const std::string& text, const std::vector<FoundDisk>& disks) {
   const bool number = !text.empty() && text.size() < 4 && text.find_first_not_of("0123456789") == std::string::npos;
-  if (!number || disks.empty()) return take_path(text);
+  if (!number || disks.empty()) return take_path(agent::lasting_path(text));
   const auto place = static_cast<std::size_t>(std::stoi(text));
   if (place >= 1 && place <= disks.size()) return disks[place - 1].path;
   return std::unexpected(fmt::format("found {}; allowed: a number from 1 to {}, or a path", text, disks.size()));
@@ -164,7 +165,7 @@ void list_disks(const NodeSurvey& survey, bool of_both, const Dialog& dialog) {
 
 void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
   for (const std::string& given : options.mailboxes) {
-    const auto path = take_path(given);
+    const auto path = take_path(agent::lasting_path(given));
     if (!path) dialog.fail("--mailbox: " + path.error());
     plan.mailboxes.push_back(path.value_or(""));
   }

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "agent/storage/conflicts.h"
+#include "agent/tools/cli/setup/lasting_names.h"
 #include "agent/tools/cli/setup/option_list.h"
 #include "agent/types/config_words.h"
 #include "agent/types/drbd/drbd_setup.h"
@@ -179,6 +180,7 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
     if (const Checked taken = key == "gateway" ? take_gateway(value, pool) : Checked(); !taken)
       return std::unexpected(taken.error());
   }
+  use_lasting_names(pool);
   if (const auto name = take_name(pool.name); !name) return std::unexpected("name: " + name.error());
   if (pool.home != plan.node && pool.home != plan.partner)
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));

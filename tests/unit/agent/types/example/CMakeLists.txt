@@ -6,6 +6,7 @@ file(CONFIGURE OUTPUT agent/types/folders.inc CONTENT "${registry}HAPAIR_TYPES(e
 hapair_test(test_example_type UNITY HEADERS json
   SOURCES example_setup.cc example_test.cc example_type.cc ${types}/resource_type.cc ${types}/setup/type_setup.cc
           ${PROJECT_SOURCE_DIR}/agent/tools/cli/setup/option_list.cc ${PROJECT_SOURCE_DIR}/agent/tools/cli/setup/pair_plan.cc
+          ${PROJECT_SOURCE_DIR}/agent/tools/cli/setup/lasting_names.cc
           ${PROJECT_SOURCE_DIR}/agent/tools/cli/setup/pool_plan.cc
   LINKS hapair_agent_config hapair_agent_rules hapair_agent_type_setup)
 target_include_directories(test_example_type BEFORE PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
