@@ -44,7 +44,11 @@ bool is_cluster_file_system(const std::string& type) {
 // What one pool provides, and whether a path is part of that. Each check returns a sentence, or nothing.
 class PoolLayers {
  public:
-  PoolLayers(const PoolConfig& pool, Resolver& resolver) : resolver_(resolver) {
+  PoolLayers(const PoolConfig& pool, Resolver& resolver)
+      : resolver_(resolver), serves_blocks_(service_of(pool).serves_blocks) {
+    const Usages data = data_usages(pool);
+    if (const auto disk = std::ranges::find(data, Usage::Kind::device, &Usage::kind); disk != data.end())
+      first_disk_ = disk->name;
     for (const ResourceConfig& resource : pool.resources) {
       const ResourceType& type = namesake_of(resource);
       if (const auto source = type.mount_source(resource)) {
@@ -56,7 +60,6 @@ class PoolLayers {
                             type.traits.creates_storage && type.traits.service.empty() &&
                             type.usages(resource).empty() && type.provided_storage(resource).empty();
       for (const Usage& usage : all_usages_of(resource)) {
-        if (usage.kind == Usage::Kind::device && first_disk_.empty()) first_disk_ = usage.name;
         if (usage.kind != Usage::Kind::replica) continue;
         replica_ = usage;
         if (const Usages devices = type.provided_storage(resource); !devices.empty()) replicated_ = devices.front();
@@ -99,9 +102,10 @@ class PoolLayers {
     if (served && !device && is_plain_file(path)) return folder_problem(path, true);
     const bool is_zvol = path.starts_with("/dev/zvol/");
     const bool may_be_file = !path.starts_with("/dev/") && has(Usage::Kind::zfs_pool);
-    if (!device && (has_unknown_layer_ || may_be_file || (!served && !is_zvol))) return {};
+    const bool is_foreign = (served || serves_blocks_) && is_foreign_volume(path);
+    if (!device && (has_unknown_layer_ || may_be_file || (!served && !is_zvol && !is_foreign))) return {};
     if (replicated_) return not_replicated_text(path);
-    if (has_unknown_layer_ || (!is_zvol && (!served || !is_foreign_volume(path)))) return {};
+    if (has_unknown_layer_ || (!is_zvol && !is_foreign)) return {};
     return fmt::format(
         "{} is a volume that this pool does not activate, so it would not move with the pool; use a "
         "volume of the pool's own group, or a shared disk",
@@ -202,6 +206,7 @@ class PoolLayers {
   }
 
   Resolver& resolver_;
+  bool serves_blocks_;
   std::optional<Usage> replicated_;  // the device that replication provides
   Usage replica_;                    // the disk below it
   Usages provided_;

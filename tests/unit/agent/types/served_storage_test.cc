@@ -56,6 +56,18 @@ TEST(ServedStorage, OfASharedPoolIsNoVolumeOfAnotherGroup) {
   EXPECT_TRUE(moves({}, resource_of("iscsi-target", {{"luns", "0 /dev/vg9/a\n1 /dev/vg9/b"}})));
 }
 
+TEST(ServedStorage, IncludesTheStateOfATarget) {
+  const auto state_moves = [](std::vector<ResourceConfig> layers, const char* state, const std::string& lun) {
+    layers.push_back(resource_of("filesystem", {{"device", state}, {"directory", "/var/lib/state"}}));
+    return moves(layers, resource_of("iscsi-target", {{"luns", "0 " + lun}, {"reservations", "/var/lib/state"}}));
+  };
+  EXPECT_TRUE(state_moves({kGroup}, "/dev/own-vg/state", "/dev/own-vg/a"));
+  EXPECT_TRUE(state_moves({kGroup}, "/dev/disk/by-id/none", "/dev/own-vg/a"));
+  EXPECT_TRUE(state_moves({}, "/dev/vg9/state", "/dev/vg9/a"));
+  EXPECT_FALSE(state_moves({kGroup}, "/dev/vg9/state", "/dev/own-vg/a"));
+  EXPECT_FALSE(state_moves({}, "/dev/vg9/state", "/dev/disk/by-id/none"));
+}
+
 TEST(ServedStorage, OfAFileServerIsOnAMountOfItsPool) {
   for (const auto& [agent, provider] :
        {std::pair{"nfs-server", "hapair"}, {"smb-server", "hapair"}, {"exportfs", "heartbeat"}}) {
