@@ -90,8 +90,7 @@ void PoolStorage::review_in_background() {
       [config = config_, reports = survey_.reports()](const std::stop_token&) {
         constexpr Duration kUntilReplaced = std::chrono::hours(24);
         return BackgroundPoll<Review>::Round{
-            {check_rules(config, {.members = reports.members}), find_volatile_caches(config.pools, reports)},
-            kUntilReplaced};
+            {check_active_rules(config, reports.members), find_volatile_caches(config.pools, reports)}, kUntilReplaced};
       },
       [this, began = clock_.now()](Review review) {
         awaits_review_ = false;

@@ -8,6 +8,7 @@
 #include "agent/rules/disk_record.h"
 #include "agent/rules/fence_option_rules.h"
 #include "agent/types/other/other_setup.h"
+#include "agent/types/outside/outside_uses.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/reservation/unmapped_paths.h"
 #include "agent/types/setup/type_setup.h"
@@ -37,6 +38,25 @@ void check_agent_kinds(const AgentConfig& config, std::vector<std::string>& prob
   }
 }
 
+std::string with_remedy(const cli::OutsideUse& use, Repairs repairs) {
+  if (!use.repairable()) return use.text + "; " + use.manual_remedy;
+  return use.text + (repairs == Repairs::by_prepare ? "; run: hapair prepare" : "; to correct that, add --repair");
+}
+
+// A planned configuration is written before its node can be prepared.
+void check_outside_uses(const AgentConfig& config, const RuleOptions& options, cli::CheckFindings& found) {
+  if (options.depth == cli::ReviewDepth::file) return;
+  const bool planned = options.depth == cli::ReviewDepth::planned;
+  const bool prepares_next = planned || options.repairs != Repairs::by_prepare;
+  for (const cli::OutsideUse& use :
+       cli::find_outside_uses(config.pair, config.pools, options.members, cli::KernelTargets::read)) {
+    if (use.repairable() && (options.repairs == Repairs::requested || (use.routine && prepares_next))) continue;
+    const std::string key = fmt::format("pools[{}].resources[{}]", use.resource.pool, use.resource.resource);
+    (use.repairable() && planned ? found.warnings : found.problems)
+        .push_back(config.source.remark(key, with_remedy(use, options.repairs)));
+  }
+}
+
 }  // namespace
 
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) {
@@ -53,8 +73,17 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
   for (const auto& [resource, text] : result.storage.outside) refuse(resource, text);
   std::ranges::move(kernel_disk_names(config), std::back_inserter(problems));
+  check_outside_uses(config, options, result.found);
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
   check_fence_options(config, options.expected_files, result.found);
+  return result;
+}
+
+RuleFindings check_active_rules(const AgentConfig& config, const MemberDisks& members) {
+  RuleFindings result = check_rules(config, {.members = members});
+  for (const cli::OutsideUse& use :
+       cli::find_outside_uses(config.pair, config.pools, members, cli::KernelTargets::skip))
+    result.storage.outside.push_back({use.resource, with_remedy(use, Repairs::by_prepare)});
   return result;
 }
 

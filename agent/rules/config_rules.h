@@ -11,11 +11,15 @@
 
 namespace hapair::agent {
 
+// What repairs the other uses of a pool's storage on this node. `hapair prepare` knows only the installed file.
+enum class Repairs : std::uint8_t { by_prepare, by_option, requested };
+
 struct RuleOptions {
   cli::ReviewDepth depth = cli::ReviewDepth::file;
   MemberDisks members{};                      // as far as they are known
   std::vector<std::string> expected_files{};  // password files that are about to be installed
   PoolList active_pools{};                    // those that the configuration would replace
+  Repairs repairs = Repairs::by_prepare;
 };
 
 struct RuleFindings {
@@ -25,6 +29,8 @@ struct RuleFindings {
 };
 
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options);
+// For hapaird's background thread. The storage outside its pool also has what else on this node starts or serves it.
+RuleFindings check_active_rules(const AgentConfig& config, const MemberDisks& members);
 
 // All but the conflicts, and the storage outside its pool.
 std::vector<std::string> problems_beside_storage(const RuleFindings& rules);

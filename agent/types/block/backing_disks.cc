@@ -45,6 +45,18 @@ Outcome deactivate_client_volumes(dev_t number) {
 
 }  // namespace
 
+// A short claim, such as that of a storage check, is waited for.
+Outcome require_unclaimed(const std::string& device) {
+  constexpr int kClaimTries = 300;
+  for (int tries = 0; tries < kClaimTries; ++tries) {
+    const Fd claim(::open(device.c_str(), O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC));
+    if (claim.valid()) return {};
+    if (errno != EBUSY) return std::unexpected(errno_text("cannot open " + device));
+    ::usleep(kOpenPauseUs);
+  }
+  return std::unexpected(device + " is mounted or otherwise in use on this node; name another disk, or end that use");
+}
+
 std::expected<std::vector<Fd>, std::string> open_disks(const std::vector<Disk>& disks) {
   std::vector<Fd> opened;
   std::set<dev_t> devices;

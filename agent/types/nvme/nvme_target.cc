@@ -72,6 +72,7 @@ void NvmeSubsystem::apply_namespaces(Configfs& fs) const {
       fs.write(folder + "/revalidate_size", "1");  // notifies the hosts if the size has changed
       continue;
     }
+    if (const Outcome unclaimed = require_unclaimed(disk.device); !unclaimed) return fs.fail(unclaimed.error());
     fs.make(folder);
     fs.write(folder + "/device_path", disk.device);
     fs.write(folder + "/device_uuid", disk.identity);

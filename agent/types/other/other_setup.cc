@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include "agent/types/block/export_preparation.h"
+#include "agent/types/outside/outside_uses.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 
 namespace hapair::cli {
@@ -19,9 +21,11 @@ constexpr std::array<Remedy, 5> kPacemakerAgents{{
 
 class OtherSetup final : public TypeSetup {
  public:
-  // One file covers the targets of all types.
-  void prepare(const ccm::PairConfig&, const agent::PoolList& pools, Steps& steps) const override {
-    plan_exported_disks(pools, steps);
+  void prepare(const ccm::PairConfig& pair, const agent::PoolList& pools, Steps& steps) const override {
+    plan_exported_disks(pools, steps);  // one file covers the targets of all types
+    // A volume group or ZFS pool cannot be released while the node serves it.
+    const Steps repairs = outside_repairs(pair, pools, agent::ask_tools(agent::usages_in(pools)).members);
+    steps.insert(steps.begin(), repairs.begin(), repairs.end());
   }
 };
 

@@ -10,6 +10,7 @@ void add_apply_options(arguments::Command command, ApplyOptions& options) {
   command.add_flag("--dry-run", options.dry_run, "check both nodes, print the plan and change nothing");
   command.add_flag("--force", options.force,
                    "override edits on the partner, holds of removed pools and the readiness check");
+  command.add_flag("--repair", options.repair, "take the pools out of fstab, the nodes' own exports and the like");
   command.add_option("--via", options.via, kViaHelp).type_name("COMMAND");
 }
 

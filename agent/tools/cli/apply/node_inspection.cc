@@ -142,7 +142,8 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
   for (const std::string& file : agent::missing_password_files(next)) {
     if (delivery.secrets.contains(file)) plan.needs_secrets.push_back(file);
   }
-  NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets});
+  const agent::Repairs repairs = delivery.repair ? agent::Repairs::requested : agent::Repairs::by_option;
+  NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets, .repairs = repairs});
   const auto previous = previous_config(common, plan);
   plan_shared_disks(checked.shared_disks, next, previous, plan);
   if (previous) {
@@ -221,8 +222,9 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
 void tolerate_active_problems(const Common& common, bool for_new_node, NodePlan& plan) {
   const auto active = plan.problems.empty() ? std::nullopt : active_config(common, "hapaird");
   if (!active) return;
+  const NodeCheckOptions options{.only_problems = true, .repairs = agent::Repairs::by_option};
   const std::vector<std::string> known = for_new_node ? agent::problems_beside_storage(agent::check_rules(*active, {}))
-                                                      : check_node(*active, {.only_problems = true}).found.problems;
+                                                      : check_node(*active, options).found.problems;
   std::vector<std::string> fresh = agent::new_problems(known, plan.problems);
   std::ranges::move(agent::new_problems(fresh, plan.problems), std::back_inserter(plan.warnings));
   plan.problems = std::move(fresh);

@@ -15,6 +15,7 @@ struct ApplyOptions {
   bool dry_run = false;
   bool force = false;
   bool partner_down = false;
+  bool repair = false;  // whatever else starts or serves the pools' storage is removed, instead of being refused
 };
 
 // This node's configuration, and a partner that has answered.

@@ -84,6 +84,7 @@ class Restore {
 
   // This node gets the configuration first, so that there is a file to correct if the rest is refused.
   Exit run(const ApplyOptions& options) {
+    repair_ = options.repair;
     if (const auto written = write_files(); !written)
       return complain(common_, {Exit::failed, written.error() + ". Correct the cause, then repeat the command"});
     show_notes();
@@ -109,6 +110,7 @@ class Restore {
     delivery.secrets = backup_.nodes[node.name()];
     delivery.attributes = backup_.attributes[node.name()];
     delivery.resumes = resumes_;
+    delivery.repair = repair_;
     return delivery;
   }
 
@@ -152,6 +154,7 @@ class Restore {
   Backup backup_;
   std::string checksum_;
   bool resumes_;
+  bool repair_ = false;
   std::vector<std::string> notes_;
   std::vector<std::string> problems_;
   std::vector<std::string> unready_;

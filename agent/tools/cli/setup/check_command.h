@@ -4,6 +4,7 @@
 #include <string>
 
 #include <vector>
+#include "agent/rules/config_rules.h"
 #include "agent/tools/cli/setup/reservation_check.h"
 #include "agent/tools/client/contact.h"
 #include "agent/types/served_storage.h"
@@ -19,6 +20,7 @@ struct NodeCheck {
 struct NodeCheckOptions {
   std::vector<std::string> expected_files{};  // password files that are about to be installed
   bool only_problems = false;                 // leaves out the slow checks that can only warn
+  agent::Repairs repairs = agent::Repairs::by_prepare;
 };
 // The rules of agent/rules, and all that needs this node's programs. Only the key is not checked.
 NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& options = {});

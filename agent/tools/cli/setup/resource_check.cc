@@ -105,15 +105,12 @@ class ResourceChecker {
 
   void check_unit(const ResourceConfig& resource) {
     const agent::ProcessResult shown = agent::run_to_end(agent::systemctl_call(
-        {"show", "--property=LoadState,UnitFileState", "--", resource.unit}, std::chrono::seconds(20), places_));
+        {"show", "--property=LoadState", "--", resource.unit}, std::chrono::seconds(20), places_));
     const std::string state = agent::property_in(shown.out, "LoadState");
     if (state.empty()) return warn("type", resource.unit + " was not checked, because systemd does not answer");
     if (state != "loaded")
       return problem("type",
                      fmt::format("systemd reports {} as {}; install or correct the unit", resource.unit, state));
-    if (agent::property_in(shown.out, "UnitFileState") == "enabled")
-      warn("type", fmt::format("{0} is enabled, so it starts at boot on both nodes; run: systemctl disable {0}",
-                               resource.unit));
   }
 
   const agent::AgentConfig& config_;

@@ -1,0 +1,28 @@
+// Reads the lines of other programs' configuration files, and comments them out. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+#include "agent/types/outside/node_scan.h"
+
+namespace hapair::cli::outside {
+
+struct ConfigLine {
+  std::size_t first = 0;  // counted from 1
+  std::size_t last = 0;
+  std::string text;  // trimmed
+};
+
+// Without empty lines.
+std::vector<ConfigLine> plain_lines(const std::string& content);
+// Without comments, which begin with one of `comment_marks`. A backslash at the end continues a line.
+std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view comment_marks);
+// The edit keeps the numbers of all lines.
+Repair commenting_out(const std::string& file, std::size_t first, std::size_t last);
+// "line 3 of /etc/fstab"
+std::string line_title(const std::string& file, const ConfigLine& line);
+// `options` are separated by commas. One with a value counts too.
+bool has_option(const std::string& options, const std::string& name);
+
+}  // namespace hapair::cli::outside
