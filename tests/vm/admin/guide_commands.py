@@ -24,6 +24,7 @@ ELSEWHERE = {"apt install": "vm/admin/install.py", "while date": "vm/admin/insta
 ANSWERS = {"drill run power-off": "drill run power-off --yes lab", "BMC-PASSWORD": PASSWORD,
            "hapair pool add-user": "yes secret | head -n 2 | hapair pool add-user", ",hard": ",hard,password=secret",
            "hapair pair stop": "hapair pair stop; hapair pair start"}
+SLOW_DOWN = f"""sed -i -e 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' {SLOWEST_HEARTBEATS} /etc/hapair/hapair*.json"""
 
 
 class GuideServer(ReplicatingServer):
@@ -58,8 +59,7 @@ class Reader:
         for example, value in self.values.items():
             command = command.replace(example, value)
         if " --apply" in command:
-            command = (command.replace(" --apply", "") + f"""; sed -i -e 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' """
-                       f"{SLOWEST_HEARTBEATS} /etc/hapair/hapair*.json; hapair apply")
+            command = command.replace(" --apply", "") + f"; {SLOW_DOWN}; hapair apply"
         places = {"on beta": [lab.beta], "on both nodes": lab.servers, "on a client": [lab.client]}
         for machine in places.get(comment, [lab.alpha]):
             show(f"{machine.node}# {line}")
@@ -106,7 +106,7 @@ class Reader:
         self.type("mkfs.xfs /dev/disk/by-id/scsi-pool-b; mkfs.xfs /dev/disk/by-id/scsi-office")
         # The pages that move pools come before those that add many.
         for page in dict.fromkeys(("getting-started", "operations", "drills", *guide_pages())):
-            if page not in ("setups", "drbd"):
+            if page not in ("setups", "drbd", "from-one-server"):  # the last runs in conversion.py
                 self.follow(page)
 
 
