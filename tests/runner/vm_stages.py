@@ -61,6 +61,8 @@ def full_vm_stages() -> list[Stage]:
               packages=("tests", "vm"), root=True),
         vm("vm-guide", "the commands of the guide", "guide"),
         vm("vm-conversion", "a single NFS server becomes a pair", "conversion"),
+        *in_parts("vm-wrong-storage", "the check of a pool's storage", "wrong-storage", "--case",
+                  {"disks": "wrong changed", "servers": "join restore"}),
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
         vm("vm-upgrade-agents", "every recipe that 0.5.0 has started", "recipes --release 4e75b9d8"),
         vm("vm-upgrade-leases", "an upgrade from 0.5.0 under leases", "stacks --leased-release=4e75b9d8"),

@@ -25,7 +25,7 @@ def add_second_path(lab, name, disk):
     return join_paths(lab, disk)
 
 
-def join_paths(lab, disk):
+def join_paths(lab, disk, servers=()):
     mapped = "/dev/disk/by-id/dm-uuid-mpath-3" + disk.rpartition("0x")[2]
 
     def connect(server):
@@ -37,7 +37,7 @@ def join_paths(lab, disk):
                     f"iscsiadm -m node -T {SECOND_TARGET} --login", LONG_S)
         wait(f"{server.node} has two paths", lambda: len(paths_of(server, mapped)) == 2)
         server.must("udevadm settle; sync", LONG_S)
-    lab.on_servers(connect)
+    lab.on_servers(connect, servers)
     return mapped
 
 

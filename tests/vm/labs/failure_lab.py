@@ -238,12 +238,12 @@ class FailureLab(StackLab):
         self.client.must(f"/root/share_disks {ARRAY_ADDRESS} {' '.join(disks)}", LONG_S)
         return self.log_in(disks)
 
-    def log_in(self, disks):
-        """Connects both servers to the array."""
+    def log_in(self, disks, servers=()):
+        """Connects these servers to the array, or else both."""
         luns = [f"/dev/disk/by-path/ip-{ARRAY_ADDRESS}:3260-iscsi-{TARGET}-lun-{lun}" for lun in range(len(disks))]
         self.on_servers(lambda server: server.must(
             f"iscsiadm -m node -T {TARGET} -p {ARRAY_ADDRESS} -o new && "
-            "iscsiadm -m node -o update -n node.startup -v automatic && systemctl restart open-iscsi", LONG_S))
+            "iscsiadm -m node -o update -n node.startup -v automatic && systemctl restart open-iscsi", LONG_S), servers)
         for server in self.servers:
             wait(f"{server.node} has the disks", lambda: server.run(f"ls {' '.join(luns)}")[0] == 0)
         return {disk: self.alpha.must(f"find -L /dev/disk/by-id -name 'wwn-*' -samefile {lun}").strip()

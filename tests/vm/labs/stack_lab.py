@@ -26,7 +26,7 @@ MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp
            "iscsi_target_mod target_core_iblock target_core_file "
            "bonding drbd "
            "cifs cmac hmac gcm ccm sha256_generic sha512_generic md5 ecb ctr ghash_generic seqiv aes_generic nls_utf8 "
-           "dm_raid dm_thin_pool dm_multipath dm_service_time dm_round_robin scsi_dh_alua "
+           "dm_mirror dm_raid dm_thin_pool dm_multipath dm_service_time dm_round_robin scsi_dh_alua "
            "raid1 scsi_debug loop i6300esb").split()
 NAMES = ("alpha", "beta", "client")
 DISK_BYTES = 400 << 20
@@ -164,9 +164,9 @@ class StackLab:
         for machine in self.machines.values():
             machine.power_off()
 
-    def on_servers(self, work):
+    def on_servers(self, work, servers=()):
         with ThreadPoolExecutor() as pool:
-            return list(pool.map(work, self.servers))
+            return list(pool.map(work, servers or self.servers))
 
     def make_disks(self, preset, disks, zfs):
         """The storage packages keep their default settings and services."""
