@@ -40,6 +40,10 @@ void HealthService::update_faults() {
   for (PoolIndex i = 0; i < config.pools.size(); ++i) {
     if (engine.sequence(i).any_stray()) faults.node |= NodeFaults::kStrayResource;
   }
+  for (const ServedStorage::Outside& use : pools.storage().served().outside) {
+    if (use.keeps_mounted && engine.pool_report(use.resource.pool).state == PoolState::serving)
+      faults.node |= NodeFaults::kExportsPool;
+  }
   if (!pools.storage().conflicts().empty()) faults.node |= NodeFaults::kConflict;
   if (!pools.storage().volatile_caches().empty()) faults.node |= NodeFaults::kVolatileCache;
   if (engine.fences_left(clock_.now()) == 0U) faults.node |= NodeFaults::kFenceLimit;
@@ -98,8 +102,8 @@ LocalFacts HealthService::local_facts() const {
   for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
     facts.volatile_caches.push_back(cache.text);
-  for (const auto& [resource, text] : sources_.pools.storage().served().outside)
-    facts.outside_storage.emplace_back(sources_.config.pools[resource.pool].name.text(), text);
+  for (const ServedStorage::Outside& use : sources_.pools.storage().served().outside)
+    facts.outside_storage.emplace_back(sources_.config.pools[use.resource.pool].name.text(), use.text);
   facts.config_problems = sources_.pools.storage().other_problems();
   return facts;
 }

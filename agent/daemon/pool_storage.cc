@@ -105,7 +105,7 @@ void PoolStorage::review_in_background() {
 
 void PoolStorage::log_findings() {
   for (const Conflict& conflict : conflicts()) log_once(Severity::error, "storage-conflict", conflict.text);
-  for (const auto& [resource, text] : served_.outside) log_once(Severity::error, "storage-outside-pool", text);
+  for (const ServedStorage::Outside& use : served_.outside) log_once(Severity::error, "storage-outside-pool", use.text);
   for (const VolatileCache& cache : caches_) log_once(Severity::warning, "volatile-cache", cache.text);
 }
 

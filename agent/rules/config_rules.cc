@@ -71,7 +71,7 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   for (const auto& [resource, text] : find_unmapped_paths(config.pools, options.members)) refuse(resource, text);
   for (const Conflict& conflict : result.conflicts)
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
-  for (const auto& [resource, text] : result.storage.outside) refuse(resource, text);
+  for (const auto& [resource, text, keeps_mounted] : result.storage.outside) refuse(resource, text);
   std::ranges::move(kernel_disk_names(config), std::back_inserter(problems));
   check_outside_uses(config, options, result.found);
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
@@ -83,14 +83,14 @@ RuleFindings check_active_rules(const AgentConfig& config, const MemberDisks& me
   RuleFindings result = check_rules(config, {.members = members});
   for (const cli::OutsideUse& use :
        cli::find_outside_uses(config.pair, config.pools, members, cli::KernelTargets::skip))
-    result.storage.outside.push_back({use.resource, with_remedy(use, Repairs::by_prepare)});
+    result.storage.outside.push_back({use.resource, with_remedy(use, Repairs::by_prepare), use.keeps_mounted});
   return result;
 }
 
 std::vector<std::string> problems_beside_storage(const RuleFindings& rules) {
   std::set<std::string> reported;
   for (const Conflict& conflict : rules.conflicts) reported.insert(escaped(conflict.text));
-  for (const auto& [resource, text] : rules.storage.outside) reported.insert(escaped(text));
+  for (const auto& [resource, text, keeps_mounted] : rules.storage.outside) reported.insert(escaped(text));
   std::vector<std::string> problems;
   for (const std::string& problem : rules.found.problems) {
     if (!reported.contains(sentence_of(problem))) problems.push_back(problem);

@@ -12,6 +12,7 @@ struct ServedStorage {
   struct Outside {
     ResourceId resource;
     std::string text;  // a sentence with the remedy
+    bool keeps_mounted = false;
   };
   // A disk that no layer of the pool provides. It moves with the pool only if both nodes see the same disk there.
   struct SharedDisk {

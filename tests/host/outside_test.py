@@ -263,6 +263,20 @@ class RunningPair(Servers):
         self.wait_ok()
         self.assertEqual(self.pair.shell("alpha", "cat /var/lib/more/file"), "kept\n")
 
+    def test_a_move_does_not_begin_while_the_node_exports_the_pool(self):
+        def refused(node, *words):
+            return "own NFS server on alpha" in self.pair.shell(node, f"hapair {' '.join(words)} 2>&1 || true")
+        self.set_up_pair()
+        self.wait_ok()
+        stops = self.stops("alpha")
+        self.pair.shell("alpha", "mkdir -p /var/lib/nfs; printf '/var/lib/pool-a\\t*(rw)\\n' >/var/lib/nfs/etab; "
+                                 "hapair restart")
+        wait_until(lambda: "running NFS server" in json.dumps(self.pair.ask("beta", "health")), "beta has heard of it",
+                   self.details)
+        self.assertTrue(refused("alpha", "giveback", "pool-a"))
+        self.assertTrue(refused("beta", "takeover", "pool-a"))
+        self.assertEqual(self.stops("alpha"), stops)
+
     def test_a_pair_with_old_lines_starts_and_serves_and_is_critical_until_prepared(self):
         def wait_served(node):
             wait_until(lambda: self.pools(node).get("pool-a") == (node, "serving"), f"{node} serves", self.details)

@@ -65,6 +65,13 @@ std::string Obstructed::render(const Names& names) const {
     case Obstacle::partner_unready:
       return fmt::format("{} is not ready to serve {}; see hapair health, or override with --ignore-vetoes",
                          obstacle == Obstacle::unready_here ? names.self : names.partner, names.pool);
+    case Obstacle::exported_here:
+    case Obstacle::exported_by_partner:
+      return fmt::format(
+          "the node's own NFS server on {} exports a pool, which then cannot be unmounted; run hapair prepare there, "
+          "or "
+          "override with --ignore-vetoes",
+          obstacle == Obstacle::exported_here ? names.self : names.partner);
     case Obstacle::unchecked_here:
     case Obstacle::partner_unchecked:
       return fmt::format("{} {}; try again in a moment, or override with --ignore-vetoes",

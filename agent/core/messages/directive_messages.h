@@ -39,6 +39,8 @@ enum class Obstacle : std::uint8_t {
   partner_unready,
   unchecked_here,
   partner_unchecked,
+  exported_here,
+  exported_by_partner,
 };
 
 struct Obstructed {

@@ -10,6 +10,8 @@ std::optional<msg::Obstacle> readiness_obstacle(const PairState& view, PoolIndex
   const bool unready = here ? view.publisher.unready(pool) : view.partner.pool(pool)->unready;
   if (unready || (only_on_target & NodeFaults::kConflict) != 0)
     return here ? msg::Obstacle::unready_here : msg::Obstacle::partner_unready;
+  if (((here ? theirs : own) & NodeFaults::kExportsPool) != 0)
+    return here ? msg::Obstacle::exported_by_partner : msg::Obstacle::exported_here;
   if (((here ? own : theirs) & NodeFaults::kUnchecked) != 0)
     return here ? msg::Obstacle::unchecked_here : msg::Obstacle::partner_unchecked;
   return std::nullopt;

@@ -88,6 +88,7 @@ void scan_live_exports(NodeScan& scan) {
       others_use_it = true;
       continue;
     }
+    finding->keeps_mounted = true;
     const std::size_t slash = std::min(client.find('/'), client.size());
     const std::string name = in_brackets(client.substr(0, slash)) + client.substr(slash) + ":" + entry.path;
     finding->repair.withdrawals.push_back(

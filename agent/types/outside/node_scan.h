@@ -34,6 +34,7 @@ struct Finding {
   std::string manual_remedy{};  // if it is set, the repair is not carried out
   Stage stage = Stage::servers;
   bool routine = false;  // see OutsideUse
+  bool keeps_mounted = false;
 };
 
 using Owner = std::optional<agent::ResourceId>;

@@ -77,7 +77,7 @@ std::vector<OutsideUse> find_outside_uses(const ccm::PairConfig& pair, const age
                                           const agent::MemberDisks& members, KernelTargets targets) {
   std::vector<OutsideUse> uses;
   for (const outside::Finding& finding : scan_node(pair, pools, members, targets))
-    uses.push_back({finding.resource, finding.text, finding.manual_remedy, finding.routine});
+    uses.push_back({finding.resource, finding.text, finding.manual_remedy, finding.routine, finding.keeps_mounted});
   return uses;
 }
 

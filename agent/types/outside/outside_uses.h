@@ -14,8 +14,9 @@ namespace hapair::cli {
 struct OutsideUse {
   agent::ResourceId resource;
   std::string text;
-  std::string manual_remedy;  // empty if `hapair prepare` repairs it
-  bool routine = false;       // creating the storage leaves this behind, so its repair needs no consent
+  std::string manual_remedy;   // empty if `hapair prepare` repairs it
+  bool routine = false;        // creating the storage leaves this behind, so its repair needs no consent
+  bool keeps_mounted = false;  // a stop of the pool would fail
 
   [[nodiscard]] bool repairable() const { return manual_remedy.empty(); }
 };
