@@ -7,10 +7,10 @@
 #include "agent/rules/disk_name_rules.h"
 #include "agent/rules/disk_record.h"
 #include "agent/rules/fence_option_rules.h"
+#include "agent/rules/unmapped_paths.h"
 #include "agent/types/other/other_setup.h"
 #include "agent/types/outside/outside_uses.h"
 #include "agent/types/pool_usages.h"
-#include "agent/types/reservation/unmapped_paths.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/escape.h"
 

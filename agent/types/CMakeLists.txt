@@ -5,7 +5,7 @@ hapair_library(hapair_agent_types UNITY
           block/block_rehearsal.cc lvm/lvm_rehearsal.cc lvm/lvm_settings.cc
           address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
           lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
-          reservation/reservation_type.cc reservation/unmapped_paths.cc smb/smb_type.cc storage_sources.cc zfs/zfs_type.cc
+          reservation/reservation_type.cc smb/smb_type.cc storage_sources.cc zfs/zfs_type.cc
   PUBLIC_LINKS fmt::fmt hapair_agent_block hapair_agent_core hapair_agent_files hapair_agent_os hapair_agent_storage hapair_ccm_config)
 
 # The checks, and what only hapair needs.

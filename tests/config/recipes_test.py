@@ -134,12 +134,12 @@ class Init(WithAgents):
 
     def test_the_client_commands_cover_each_address_of_one_pool(self):
         self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,target=iqn.2026-01.org.example:a",
-                  "lvm=c/d,ip=192.0.2.2,service=nvme,transport=rdma")
+                  "lvm=c/d,ip=192.0.2.11,service=nvme,transport=rdma")
         iscsi, nvme = (self.files.run("--config", self.file, "pool", "connect", f"Pool_{i}").stdout for i in range(2))
         self.assertEqual(re.findall(r"--portal (\S+)", iscsi), ["192.0.2.1:3260", "'[fd00::1]:3260'"])
         self.assertIn("--targetname iqn.2026-01.org.example:a --login", iscsi)
         self.assertIn("no_path_retry queue", iscsi)
-        self.assertIn("--transport rdma --traddr 192.0.2.2 ", nvme)
+        self.assertIn("--transport rdma --traddr 192.0.2.11 ", nvme)
 
     def test_pools_that_cannot_work_are_refused(self):
         for pools, said in (

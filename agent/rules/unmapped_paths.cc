@@ -1,4 +1,4 @@
-#include "agent/types/reservation/unmapped_paths.h"
+#include "agent/rules/unmapped_paths.h"
 
 #include <fmt/core.h>
 #include <algorithm>
