@@ -139,7 +139,9 @@ TEST_F(AMailboxDisk, ShowsOnThreeDisksWhatEachSays) {
     EXPECT_EQ(disk["pools"][0]["owner"], "alpha");
     EXPECT_EQ(disk["pools"][1]["owner"], "beta");
   }
-  EXPECT_EQ(run({"check"}).code, 0) << run({"check"}).err;
+  const Json problems = Json::parse(run({"check", devices_[2], "--json"}).out)["problems"];
+  ASSERT_EQ(problems.size(), 1U) << problems;
+  EXPECT_THAT(problems[0].get<std::string>(), HasSubstr("not shown yet to be shared"));  // no ccmd runs
 }
 
 TEST_F(AMailboxDisk, OfAnEvenNumberSaysWhichDecidesNothing) {
