@@ -67,7 +67,10 @@ void Engine::route(Instant now, const Event& event) {
             driver_.check_reservations(now);
           },
           [&](const SignsRead& e) { state_.signs.on_read(now, e); },
-          [&](const MailboxSeen& e) { state_.signs.on_mailbox(now, e); },
+          [&](const MailboxSeen& e) {
+            state_.signs.on_mailbox(now, e);
+            state_.basis.set_sharing(e.sharing);
+          },
           [&](const CopySeen& e) { on_copy(now, e); },
           [&](const CopyOutdated& e) { state_.outdater.on_done(now, e); },
           [&](const ActionDone& e) {

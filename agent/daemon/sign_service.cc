@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/config/reservation_config.h"
+#include "agent/core/model/mailbox_sharing.h"
 #include "agent/types/reservation/orders.h"
 
 namespace hapair::agent {
@@ -77,15 +78,23 @@ void SignService::poll_mailbox() {
   const auto self = link_.own_ccm();
   int reached = 0;
   int heard = 0;
+  int shared = 0;
+  int never_shared = 0;
   std::uint64_t late = 0;
   for (std::size_t i = 0; self && i < std::min<std::size_t>(self->network_count, self->networks.size()); ++i) {
     if (self->networks.at(i).is_disk == 0) continue;
     const ccm::NetworkState state = ccm::state_of(self->networks.at(i), clock_.now());
     if (state != ccm::NetworkState::unsent) ++reached;
     if (state == ccm::NetworkState::beats) ++heard;
+    const auto& disk = self->networks.at(i);
+    if (has_shown_partner(disk.heard)) ++shared;
+    if (state == ccm::NetworkState::silent && has_never_shown_partner(disk.sent, disk.pace_us, disk.heard))
+      ++never_shared;
     late += self->networks.at(i).refused.at(static_cast<std::size_t>(ccm::BeatRefusal::late));
   }
-  const MailboxSeen seen{.reached = reached > disks / 2, .partner_heard = heard > disks / 2, .late_beats = late};
+  MailboxSeen seen{.reached = reached > disks / 2, .partner_heard = heard > disks / 2, .late_beats = late};
+  if (shared > disks / 2) seen.sharing = MailboxSeen::Sharing::shown;
+  if (never_shared > disks / 2) seen.sharing = MailboxSeen::Sharing::not_shown;
   if (std::exchange(mailbox_, seen) != seen) step_(seen);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <array>
+#include "agent/core/model/mailbox_sharing.h"
 #include "agent/health/hold_list.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/wire/names.h"
@@ -111,12 +112,10 @@ std::string partner_sentence(const StatusReply& status, const HealthFacts& facts
 }
 
 bool never_showed_partner(const StatusReply& status, const control::v1::NetworkStatus& network) {
-  constexpr std::uint64_t kPatienceUs = 5'000'000;
   const std::string& verdict = status.partner_status().verdict();
-  // The one heartbeat may be an old one, on a copy of the disk.
   return (verdict == Verdict::alive || verdict == Verdict::interconnect_lost) && network.is_disk() &&
-         network.state() == ccm::NetworkState::silent && network.heard() <= 1 &&
-         network.sent() * network.pace_us() >= kPatienceUs;
+         network.state() == ccm::NetworkState::silent &&
+         has_never_shown_partner(network.sent(), network.pace_us(), network.heard());
 }
 
 void check_links(const StatusReply& status, const HealthFacts& facts, Findings& findings) {

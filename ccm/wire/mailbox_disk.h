@@ -8,7 +8,9 @@
 //     2    the same for the upper node
 //     3    the lower node's slot for the leases of whole nodes (OwnershipSlotLayout); zero before 0.5.0
 //     4    the same for the upper node
-//     5-7  reserved, zero
+//     5    a random mark that `hapair apply` on the lower node writes for the upper node to read; otherwise zero
+//     6    the same for the upper node
+//     7    reserved, zero
 //     8-   the lower node's ownership slots (OwnershipSlotLayout), one block per pool in configuration order
 //     24-  the same for the upper node
 #pragma once

@@ -139,18 +139,29 @@ class RunningPair(unittest.TestCase):
         self.pair.stop("alpha", "hapaird", signal.SIGTERM)
         self.pair.wait_served("beta")
 
-    def test_a_copy_of_the_mailbox_disk_is_reported(self):
+    def start_with_leases(self, node):
+        def use_leases(config):
+            config["arbiter"] = "mailbox"
+            config["ccm"]["watchdog"] = {"device": str(self.pair.folder / node / "watchdog"), "timeout_ms": 30000,
+                                         "container_covers_pools": True}
+        self.pair.change_config(node, use_leases)
+        self.pair.start_in_container(node)
+
+    def test_a_copy_of_the_mailbox_disk_is_reported_and_gives_no_lease(self):
         self.make_pair(scripted("one"))
         self.pair.use_network()
         self.assertIn("not shown yet to be shared", self.pair.hapair("alpha", "mailbox", "check").stderr)
         copy = os.fspath(shutil.copy(self.pair.mailbox, self.pair.folder / "copy"))
         self.pair.change_config("beta", lambda config: config["ccm"]["mailbox_disks"][0].update(device=copy))
-        self.pair.start()
+        for node in NUMBERS:
+            self.start_with_leases(node)
         for node in NUMBERS:
             self.wait_health(node, "so it may not be shared")
             done = self.pair.hapair(node, "mailbox", "check")
             self.assertEqual(done.returncode, 1)
             self.assertIn("so the disk is not shared", done.stderr)
+        self.pair.wait_served("alpha")
+        self.assertFalse(self.pair.pool("alpha").get("leased") or self.pair.pool("beta").get("armed"))
 
 
 if __name__ == "__main__":

@@ -43,7 +43,8 @@ void World::tell_mailbox(NodeIndex node) {
     if (disk_answers(node, disk) && disk_answers(1 - node, disk)) ++shared;
   }
   const std::size_t half = options_.mailbox_disks / 2;
-  const agent::MailboxSeen seen{reached > half, shared > half && partner.ccm && !partner.paused, late};
+  agent::MailboxSeen seen{reached > half, shared > half && partner.ccm && !partner.paused, late};
+  seen.sharing = seen.partner_heard ? agent::MailboxSeen::Sharing::shown : nodes_[node].agent->told_mailbox.sharing;
   if (std::exchange(nodes_[node].agent->told_mailbox, seen) != seen) step(node, seen);
 }
 

@@ -21,7 +21,8 @@ void LeaseAgreement::follow_offer() {
   const std::optional<PartnerView>& theirs = view_.partner.view();
   const std::optional<LeaseTerms>& armed = store_.wanted().pair.armed;
   if (!theirs) return;
-  if (!theirs->lease.offered) {
+  const bool not_shared = view_.partner.healthy() && basis_.sharing() == MailboxSeen::Sharing::not_shown;
+  if (!theirs->lease.offered || not_shared) {
     // A committed claim cannot be withdrawn, so its wait may as well end.
     bool waits = false;
     for (PoolIndex i = 0; i < view_.pools.size(); ++i) waits |= source_.claim_committed(i) && theirs->lease.bound;

@@ -24,7 +24,13 @@ class LeaseBasis {
   void feed_until(std::optional<Instant> until);
   // Sets a final deadline for the watchdog, whatever the leases allow. It cannot be cancelled.
   void reset_at(std::optional<Instant> at) { reset_at_ = at; }
+  void set_sharing(MailboxSeen::Sharing sharing) { sharing_ = sharing; }
 
+  // Leases on disks that are not shared would let both nodes serve a pool.
+  [[nodiscard]] MailboxSeen::Sharing sharing() const {
+    const bool on_disks = config_.policy.lease_arbiter == LeaseArbiter::mailbox && config_.policy.has_mailbox;
+    return on_disks ? sharing_ : MailboxSeen::Sharing::shown;
+  }
   // True if the configured arbiter grants leases.
   [[nodiscard]] bool enabled() const { return enabled_; }
   // The lease, and how long the watchdog is fed after its end. Longer times in the configuration apply only after the
@@ -60,6 +66,7 @@ class LeaseBasis {
   const OwnershipStore& store_;
   bool enabled_;
   LeasePreconditions preconditions_;
+  MailboxSeen::Sharing sharing_ = MailboxSeen::Sharing::unknown;
   std::optional<Instant> guarded_since_;
   std::optional<FeedUntil> requested_;
   std::optional<Instant> inherited_;

@@ -33,7 +33,9 @@ class PartnerLeases {
   [[nodiscard]] bool same_arbiter() const {
     return partner_.view() && same_mailbox(basis_.digest(), partner_.view()->mailbox);
   }
-  [[nodiscard]] bool can_agree() const { return partner_.healthy() && same_arbiter(); }
+  [[nodiscard]] bool can_agree() const {
+    return partner_.healthy() && same_arbiter() && basis_.sharing() == MailboxSeen::Sharing::shown;
+  }
   // True if arm() needs only the arbiter's confirmation of the owner.
   [[nodiscard]] bool may_arm(PoolIndex pool) const;
   // True if the lease's expiry would allow a takeover, even of a partner that died before this hapaird started.

@@ -217,6 +217,9 @@ struct MailboxSeen {  // the state of a majority of the mailbox disks; sent on a
   bool reached = false;
   bool partner_heard = false;
   std::uint64_t late_beats = 0;  // partner heartbeats that arrived too late to count
+  // Each node may have its own copy of a disk, with the same identity and one old heartbeat.
+  enum class Sharing : std::uint8_t { unknown, shown, not_shown };  // not_shown: for longer than a heartbeat needs
+  Sharing sharing = Sharing::unknown;
   bool operator==(const MailboxSeen&) const = default;
 };
 struct ActionDone {
