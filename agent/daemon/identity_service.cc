@@ -25,9 +25,13 @@ IdentityService::IdentityService(sd_event* loop, ProcessRunner& runner, const Ag
       runner_(runner),
       config_(config),
       outputs_(std::move(outputs)),
-      writer_(loop, state_file_in(config.state_dir, kStorageRecordFile), {}, [this](const StateWriter::Answer& answer) {
-        outputs_.step(StorageRecordsSaved{answer.generation, answer.error});
-      }) {}
+      writer_(
+          loop, state_file_in(config.state_dir, kStorageRecordFile), {},
+          [this](const StateWriter::Answer& answer) {
+            outputs_.step(StorageRecordsSaved{answer.generation, answer.error});
+          },
+          // With this handler, the writer keeps space in reserve. The agent reports the health of the same disk.
+          [](DiskHealth) {}) {}
 
 std::expected<StorageRecordSet, std::string> IdentityService::load() const {
   const std::string path = config_.state_dir + "/" + kStorageRecordFile;

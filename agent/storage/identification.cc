@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "agent/base/os/folders.h"
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
@@ -45,6 +46,10 @@ std::optional<StorageIdentity> identify_mounted(const std::string& mount_point) 
   if (!device) return std::nullopt;
   StorageIdentity identity = with_file_system(part_on(*device, ""), device->display_name());
   identity.mounted = true;
+  for (const std::string& member : paths_matching("/sys/fs/btrfs/" + identity.layer + "/devices/*/dev")) {
+    if (const auto disk = BlockDevice::with_number(BlockDevice::number_in(value_in(member))))
+      identity.parts.push_back(part_on(*disk, read_superblock(disk->display_name()).member_uuid));
+  }
   return identity;
 }
 
@@ -52,7 +57,7 @@ std::optional<StorageIdentity> identify_disk(const StorageSource& source, bool s
   const bool mounts = !source.mount_point.empty();
   if (auto mounted = served && mounts ? identify_mounted(source.mount_point) : std::nullopt) return mounted;
   const bool by_unit = source.usage.kind == Usage::Kind::mount_point;
-  const std::string path = by_unit ? device_of_mount_unit(source.detail) : source.usage.name;
+  const std::string path = device_behind_tag(by_unit ? device_of_mount_unit(source.detail) : source.usage.name);
   const std::optional<BlockDevice> device = BlockDevice::at(path);
   if (device && !mounts) return StorageIdentity{.parts = {part_on(*device, "")}};
   if (device) return with_file_system(part_on(*device, ""), path);

@@ -2,7 +2,9 @@
 
 #include <blkid.h>
 #include <fcntl.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <memory>
 
 #include "ccm/base/fd.h"
@@ -24,6 +26,16 @@ Superblock read_superblock(const std::string& device) {
     return std::string(value);
   };
   return {field("TYPE"), field("UUID"), field("UUID_SUB")};
+}
+
+std::string device_behind_tag(const std::string& path) {
+  const char* tag = path.starts_with("/dev/disk/by-uuid/")    ? "UUID"
+                    : path.starts_with("/dev/disk/by-label/") ? "LABEL"
+                                                              : nullptr;
+  if (tag == nullptr || ::access(path.c_str(), F_OK) == 0) return path;
+  const std::unique_ptr<char, decltype(&::free)> device(
+      ::blkid_evaluate_tag(tag, path.substr(path.rfind('/') + 1).c_str(), nullptr), ::free);
+  return device ? device.get() : path;
 }
 
 }  // namespace hapair::agent

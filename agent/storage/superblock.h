@@ -13,5 +13,7 @@ struct Superblock {
 };
 // Empty if the device has no file system that can be read. It blocks for as long as the disk does.
 Superblock read_superblock(const std::string& device);
+// Searches the disks if `path` is a link by UUID or label that udev has not made, as mount does. Otherwise `path`.
+std::string device_behind_tag(const std::string& path);
 
 }  // namespace hapair::agent

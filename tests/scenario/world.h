@@ -622,7 +622,7 @@ class World {
   bool act_on_identity(NodeIndex node, const agent::Command& command);
   [[nodiscard]] agent::StorageIdentified identify(NodeIndex node, const agent::IdentifyStorage& look) const;
   void note_storage_knowledge();
-  void on_storage_accepted(NodeIndex node, const PoolName& name);
+  void follow_storage_event(NodeIndex node, const agent::Record& record);
   [[nodiscard]] bool may_rewire(NodeIndex node, agent::PoolIndex pool) const;
   [[nodiscard]] bool sees_right_disks(NodeIndex node) const;
 

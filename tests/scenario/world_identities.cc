@@ -106,9 +106,14 @@ bool World::connect_new_disk(agent::PoolIndex pool) {
   return true;
 }
 
-void World::on_storage_accepted(NodeIndex node, const PoolName& name) {
+void World::follow_storage_event(NodeIndex node, const agent::Record& record) {
   const auto pool =
-      static_cast<agent::PoolIndex>(std::ranges::find(plans_, name, &agent::PoolPlan::name) - plans_.begin());
+      static_cast<agent::PoolIndex>(std::ranges::find(plans_, record.pool, &agent::PoolPlan::name) - plans_.begin());
+  if (pool >= pools()) return;
+  // A start on unreachable disks fails before any action runs.
+  if (record.kind == "resource-failed" && options_.reserves(pool) && !reserved_disks_.reached(node))
+    history_.on_action_failed(now_, node, pool, false);
+  if (record.kind != "storage-accepted") return;
   physical_disks_.on_accepted(node, pool);
   storage_knowledge_.at(pool) = {.unseen_at = now_};
 }

@@ -339,7 +339,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   Node& node = nodes_[index];
   for (agent::Record& record : output.records) {
     taken_alone_ |= record.kind == "taken-alone";
-    if (record.kind == "storage-accepted") on_storage_accepted(index, record.pool);
+    follow_storage_event(index, record);
     verify_quorum_wait(index, record);
     for (const auto& checker : checkers_) checker->on_record(*this, index, record);
     told_.push_back({index, std::move(record)});

@@ -32,6 +32,9 @@ def swap_names(pair, victim, survivor):
 
 def replace_file_system(pair, alpha, beta):
     """A new UUID stands for another file system, and keeps the client's data for the last check."""
+    for node in pair.nodes:
+        status, said = node.run("hapair pool accept-storage pool-a")
+        expect(status == 1 and "hapair pool stop pool-a" in said, f"{node.node} accepts nothing for a served pool")
     alpha.hapair("pool stop pool-a --wait")
     alpha.must("e2fsck -fp /run/disks/pool-a; tune2fs -U random /run/disks/pool-a")
     alpha.hapair("pool start pool-a")

@@ -12,6 +12,7 @@ CommandResult accept_storage(const CommandCall& call, StorageKeeper& keeper, boo
   if (reloading) return call.refuse(msg::Obstructed{msg::Obstacle::reloading});
   if (call.view.config.pools[pool].storage.empty()) return call.refuse(pool, msg::CannotAccept{Cause::no_storage});
   if (call.view.partner_serves(pool)) return call.refuse(pool, msg::CannotAccept{Cause::served_by_partner});
+  if (call.view.pools[pool].in(PoolState::serving)) return call.refuse(pool, msg::CannotAccept{Cause::served_here});
   const std::uint64_t decision = call.out.new_decision();
   const msg::AcceptRequested message{call.command.by};
   call.out.log(call.now, pool, decision, message);

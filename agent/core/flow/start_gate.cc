@@ -108,6 +108,7 @@ StartGate::Verdict StartGate::judge(Instant now, PoolIndex pool, const WaitingSt
   const std::vector<StorageName> names = names_to_check(pool, start.resource, look.seen);
   const auto proof = StorageProof::from_record(view_.config, pool, names, look.seen, records_.all());
   if (!proof) return std::unexpected(proof.error());
+  if (auto disputed = keeper_.disputed_name(pool, look.seen)) return std::unexpected(std::move(disputed));
   if (auto objection = partner_objection(pool, names, look.seen)) return std::unexpected(std::move(objection));
   record_new_storage(pool, names, look.seen);
   if (!records_.of(pool).untried) return *proof;

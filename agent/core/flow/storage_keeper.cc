@@ -42,7 +42,7 @@ void StorageKeeper::on_identified(Instant now, const StorageIdentified& result) 
   if (look.names != view_.config.pools[pool].storage_digest) return;
   if (const auto decision = std::exchange(entries_[pool].accepting, std::nullopt)) {
     const std::string problem = accept_problem(pool, look);
-    if (problem.empty()) records_.put(pool, identifiable_in(look.seen), true);
+    if (problem.empty()) records_.put(pool, accepted(pool, look.seen), true);
     out_.log(now, pool, *decision, msg::AcceptEnded{problem});
   } else if (look.record != records_.summary(pool).digest) {
     return;
@@ -65,6 +65,24 @@ std::string StorageKeeper::accept_problem(PoolIndex pool, const StorageSighting:
     if (refusal) return out_.render(pool, msg::WrongStorage{*refusal}).why;
   }
   return {};
+}
+
+// A name that leads nowhere keeps its record. It may exist only during a start, which has then shown what it leads to.
+StorageMap StorageKeeper::accepted(PoolIndex pool, StorageMap seen) const {
+  for (const StorageName& name : view_.config.pools[pool].storage) {
+    for (const StorageMap* earlier : {&entries_[pool].refused, &records_.of(pool).storage}) {
+      if (const StorageIdentity* identity = identity_in(*earlier, name.key)) seen.try_emplace(name.key, *identity);
+    }
+  }
+  return identifiable_in(std::move(seen));
+}
+
+std::optional<StorageRefusal> StorageKeeper::disputed_name(PoolIndex pool, const StorageMap& seen) const {
+  const PoolMachine& machine = view_.pools[pool];
+  const bool disputed =
+      view_.partner.view() ? view_.partner.configuration_differs(pool) : machine.taken_from_absent_partner();
+  if (!disputed || machine.in(PoolState::serving)) return std::nullopt;
+  return refusal_of_new_names(view_.config.pools[pool], seen, records_.of(pool).storage);
 }
 
 // Names that the pool no longer has are dropped, so that they can come back with other storage.
@@ -91,10 +109,13 @@ void StorageKeeper::compare(Instant now, PoolIndex pool, const StorageMap& seen)
   std::vector<StorageKey> foreign;
   for (const StorageName& name : view_.config.pools[pool].storage) {
     const auto proof = StorageProof::from_record(view_.config, pool, std::span(&name, 1), seen, records_.all());
+    if (proof && seen.contains(name.key)) entries_[pool].refused.erase(name.key);
     if (proof || proof.error().cause == Cause::missing) continue;
+    entries_[pool].refused[name.key] = seen.at(name.key);
     if (!proof.error().may_pass()) foreign.push_back(name.key);
     if (!first) first = proof.error();
   }
+  if (!first) first = disputed_name(pool, seen);
   if (!first && records_.of(pool).lost) first = {Cause::record_lost};
   entries_[pool].compared = basis(pool);
   entries_[pool].compared_record = records_.summary(pool).digest;
@@ -132,6 +153,7 @@ std::uint64_t StorageKeeper::basis(PoolIndex pool) const {
   hash.add_number(view_.config.pools[pool].storage_digest);
   hash.add_number(records_.summary(pool).identity);
   hash.add_number(records_.of(pool).lost ? 1 : 0);
+  hash.add_number(view_.partner.configuration_differs(pool) ? 1 : 0);
   return hash.value();
 }
 

@@ -29,6 +29,8 @@ class StorageKeeper {
   void run(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 
+  // A new name stands for new storage only if both nodes have it, or if the node that serves the pool gets it.
+  [[nodiscard]] std::optional<StorageRefusal> disputed_name(PoolIndex pool, const StorageMap& seen) const;
   // The pools whose start would be refused, and kUnchecked while that is unknown for one.
   [[nodiscard]] NodeFaults faults() const;
 
@@ -36,11 +38,13 @@ class StorageKeeper {
   struct Entry {
     std::optional<std::uint64_t> compared{};  // the basis() of the last comparison
     std::uint32_t compared_record = 0;
+    StorageMap refused{};  // what each name led to when it was last found to be wrong
     bool hurried = false;
     std::optional<std::uint64_t> accepting{};
   };
 
   void learn(PoolIndex pool, const StorageMap& seen);
+  [[nodiscard]] StorageMap accepted(PoolIndex pool, StorageMap seen) const;
   void compare(Instant now, PoolIndex pool, const StorageMap& seen);
   [[nodiscard]] std::string accept_problem(PoolIndex pool, const StorageSighting::Look& look) const;
   [[nodiscard]] std::uint64_t basis(PoolIndex pool) const;

@@ -80,6 +80,9 @@ std::string CannotAccept::render(const Names& names) const {
       return fmt::format(
           "{0} serves {1} from its recorded storage. Connect that here, or first run: hapair pool stop {1}",
           names.partner, names.pool);
+    case Cause::served_here:
+      return fmt::format("{0} is served from the storage that it started on. First run: hapair pool stop {0}",
+                         names.pool);
     case Cause::nothing_found:
       break;
   }

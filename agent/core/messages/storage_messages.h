@@ -42,7 +42,7 @@ struct AcceptRequested {
 };
 
 struct CannotAccept {
-  enum class Cause : std::uint8_t { no_storage, served_by_partner, nothing_found };
+  enum class Cause : std::uint8_t { no_storage, served_by_partner, served_here, nothing_found };
   Cause cause{};
   std::string_view detail{};
   [[nodiscard]] std::string render(const Names& names) const;

@@ -97,6 +97,8 @@ StorageIdentity updated_identity(const StorageIdentity& recorded, const StorageI
   // A member that is gone stays in the record, so that its clone is still known. The oldest ones make room.
   StorageIdentity updated{seen.layer, std::max(recorded.generation, seen.generation), recorded.parts};
   for (const StoragePart& part : seen.parts) {
+    // The kernel shows which disks a mounted file system has. Btrfs gives a new one the UUID of the one it replaces.
+    if (seen.mounted) std::erase_if(updated.parts, std::bind_front(is_clone_of, part));
     const bool ambiguous = std::ranges::any_of(seen.parts, std::bind_front(is_clone_of, part));
     if (!ambiguous && std::ranges::count(updated.parts, part.content, &StoragePart::content) == 0)
       updated.parts.push_back(part);

@@ -1,5 +1,6 @@
 #include "agent/core/ownership/storage_proof.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace hapair::agent {
@@ -13,6 +14,19 @@ std::optional<PoolIndex> other_pool_with(const EngineConfig& config, PoolIndex p
       const StorageIdentity* theirs = identity_in(record->second.storage, name.key);
       if (theirs != nullptr && is_same_storage(*theirs, identity)) return other;
     }
+  }
+  return std::nullopt;
+}
+
+std::optional<StorageRefusal> refusal_of_new_names(const PoolPlan& plan, const StorageMap& seen,
+                                                   const StorageMap& recorded) {
+  StorageMap unnamed = recorded;
+  for (const StorageName& name : plan.storage) unnamed.erase(name.key);
+  for (const StorageName& name : plan.storage) {
+    const StorageIdentity* found = identity_in(seen, name.key);
+    if (unnamed.empty() || found == nullptr || recorded.contains(name.key)) continue;
+    const auto differs = [&](const auto& entry) { return compare_storage(name, &entry.second, found).has_value(); };
+    if (std::ranges::all_of(unnamed, differs)) return compare_storage(name, &unnamed.begin()->second, found);
   }
   return std::nullopt;
 }

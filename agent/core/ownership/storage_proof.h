@@ -30,6 +30,10 @@ class StorageProof {
   StorageProof() = default;
 };
 
+// For nodes that do not agree on the pool's names. If the record has storage under a name that this node lacks, a name
+// that the record lacks must lead to that storage.
+std::optional<StorageRefusal> refusal_of_new_names(const PoolPlan& plan, const StorageMap& seen,
+                                                   const StorageMap& recorded);
 // The first pool other than `pool` that is configured with a name under which `identity` is recorded.
 std::optional<PoolIndex> other_pool_with(const EngineConfig& config, PoolIndex pool, const StorageIdentity& identity,
                                          const StorageRecordSet& records);

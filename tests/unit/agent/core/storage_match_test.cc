@@ -63,5 +63,22 @@ TEST(StorageMatch, TheRecordFollowsOnlyItsOwnStorage) {
   EXPECT_EQ(updated_identity(layer, plain_disk("wwid=1", "")), layer) << "the disk could not be read";
 }
 
+TEST(StorageMatch, AMountedLayerMayMoveAMemberToAnotherDisk) {
+  const StorageIdentity recorded{"btrfs", 0, {{"wwid=1", "a"}}};
+  EXPECT_EQ(updated_identity(recorded, {"btrfs", 0, {{"wwid=2", "a"}}}), recorded);
+  EXPECT_EQ(updated_identity(recorded, {"btrfs", 0, {{"wwid=2", "a"}}, true}),
+            (StorageIdentity{"btrfs", 0, {{"wwid=2", "a"}}}));
+}
+
+TEST(StorageMatch, ADisputedNameMustLeadToTheStorageOfTheOldOne) {
+  PoolPlan plan;
+  plan.storage = {{2, "/dev/new"}};
+  const StorageMap recorded{{1, plain_disk("wwid=1", "fs")}};
+  EXPECT_FALSE(refusal_of_new_names(plan, {{2, plain_disk("wwid=1", "fs")}}, recorded));
+  EXPECT_TRUE(refusal_of_new_names(plan, {{2, plain_disk("wwid=2", "fs")}}, recorded));
+  plan.storage.push_back({1, "/dev/old"});
+  EXPECT_FALSE(refusal_of_new_names(plan, {{2, plain_disk("wwid=2", "other")}}, recorded)) << "it is an added disk";
+}
+
 }  // namespace
 }  // namespace hapair::agent
