@@ -27,14 +27,17 @@ std::vector<StorageSource> sources_of_resource(const PoolConfig& pool, const Res
                                                const Usages& provided) {
   const ResourceType& type = namesake_of(resource);
   const std::string mount_point = resource.parameter(type.traits.mount_parameter);
-  const bool from_disks = starts_from_disks(pool, resource);
+  // The configuration does not say where a ZFS pool or an unknown agent mounts its files.
+  const bool may_be_inside =
+      !starts_from_disks(pool, resource) &&
+      (follows_unknown_work(pool, resource) || std::ranges::count(provided, Usage::Kind::zfs_pool, &Usage::kind) > 0);
   std::vector<StorageSource> sources;
   for (const Usage& usage : usages_of(resource)) {
     if (usage.kind == Usage::Kind::mount_point && resource.kind == ResourceKind::systemd) {
       sources.push_back({usage, usage.name, resource.unit});
     } else if (usage.kind == Usage::Kind::device) {
       const auto contains_it = [&usage](const Usage& layer) { return is_named_in(layer, usage.name); };
-      if ((from_disks || usage.name.starts_with("/dev/")) && std::ranges::none_of(provided, contains_it))
+      if ((!may_be_inside || usage.name.starts_with("/dev/")) && std::ranges::none_of(provided, contains_it))
         sources.push_back({usage, mount_point});
     } else if (layer_for(usage.kind) != nullptr) {
       sources.push_back({usage, "", usage.settings_file + type.search_settings(resource)});

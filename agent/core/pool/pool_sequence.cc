@@ -10,6 +10,12 @@
 namespace hapair::agent {
 namespace {
 
+// A node that hangs for this long in a start may have lost its disks to the partner.
+constexpr Duration kTimeToBePreempted = std::chrono::seconds(2);
+
+}  // namespace
+namespace {
+
 // A monitor that has timed out is repeated with three times as long. Both together get at most this long, unless the
 // timeout is more than half of it, so that a hung resource is still recovered within two minutes.
 constexpr Duration kLongestSilence = std::chrono::seconds(80);
@@ -309,6 +315,7 @@ void PoolSequence::started(Output& out, Instant now, std::size_t resource, const
   entries_[resource].stop_failed = false;
   if (result.outcome == ActionOutcome::succeeded) {
     set_unusable(out, resource, ResourceAction::start, result);
+    if (!announced_up_ && now - entries_[resource].status.since >= kTimeToBePreempted) recheck_reservations();
     set_state(resource, ResourceState::running, now);
     entries_[resource].monitor_due = now + plan_[resource].monitor_interval;
     entries_[resource].trial = false;
@@ -359,8 +366,14 @@ void PoolSequence::monitored(Output& out, Instant now, std::size_t resource, con
   entry.monitor_due = now + plan_[resource].monitor_interval;
   if (std::exchange(entry.inspected, false)) return inspected(out, resource, result);
   entry.timed_out = result.outcome == ActionOutcome::timed_out && (!entry.timed_out || !stop_can_help_);
-  if (entry.doubt == Doubt::asked) entry.doubt = entry.timed_out ? Doubt::open : Doubt::none;
+  const bool doubted = entry.doubt == Doubt::asked;
+  if (doubted) entry.doubt = entry.timed_out ? Doubt::open : Doubt::none;
   if (goal_ == Goal::probed) return probed(out, now, resource, result);
+  if (doubted && goal_ == Goal::up && !announced_up_ && !failed_) {
+    if (result.outcome == ActionOutcome::succeeded || result.outcome == ActionOutcome::timed_out) return;
+    set_state(resource, ResourceState::failed, now);
+    return fail(out, resource, ResourceAction::monitor, result, SequenceOutcome::start_failed);
+  }
   if (now - entry.restarted_at >= limits_.failure_timeout) entry.status.restarts_used = 0;
   if (goal_ != Goal::up || failed_ || !watched_ || result.outcome == ActionOutcome::succeeded) return;
   if (entry.must_stop) return;  // it is already being stopped for a dependency, so this is not its own failure
@@ -442,6 +455,13 @@ void PoolSequence::recheck_dependencies(std::size_t resource) {
   }
 }
 
+void PoolSequence::recheck_reservations() {
+  for (std::size_t i = 0; i < plan_.size(); ++i) {
+    if (plan_[i].role == ResourceRole::reservation && entries_[i].status.state == ResourceState::running)
+      entries_[i].doubt = Doubt::open;
+  }
+}
+
 void PoolSequence::mark_for_stop(std::size_t resource) {
   entries_[resource].must_stop = true;
   entries_[resource].doubt = Doubt::none;
@@ -498,6 +518,8 @@ void PoolSequence::advance_probe(Output& out, Instant now) {
 }
 
 void PoolSequence::advance_up(Output& out, Instant now) {
+  const bool in_doubt =
+      !announced_up_ && std::ranges::any_of(entries_, [](const Entry& entry) { return entry.doubt != Doubt::none; });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     const Entry& entry = entries_[i];
     if (entry.status.busy) continue;
@@ -507,7 +529,7 @@ void PoolSequence::advance_up(Output& out, Instant now) {
       if (entry.alone ? no_dependent_stops(i) : dependents_stopped(i)) run(out, now, i, ResourceAction::stop);
     } else if (entry.doubt == Doubt::open) {
       run(out, now, i, ResourceAction::monitor);
-    } else if (entry.needs_start() && !entry.parked && !entry.start_from && prerequisites_run(i)) {
+    } else if (entry.needs_start() && !entry.parked && !entry.start_from && !in_doubt && prerequisites_run(i)) {
       run(out, now, i, ResourceAction::start);
     }
   }

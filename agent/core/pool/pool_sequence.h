@@ -173,6 +173,7 @@ class PoolSequence {
   void fail_request(Output& out, std::size_t resource, ResourceAction action, const ActionResult& result);
   [[nodiscard]] bool serving() const { return goal_ == Goal::up && !failed_; }
   [[nodiscard]] bool no_dependent_stops(std::size_t resource) const;
+  void recheck_reservations();
   void recheck_dependencies(std::size_t resource);
   void mark_for_stop(std::size_t resource);
   void mark_dependents_for_stop(std::size_t resource);
