@@ -43,7 +43,8 @@ class Names(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def wait_refusal(self, node, disk):
-        self.pair.wait(f"{node} refuses {disk}", lambda: any(
+        """The second attempt has another permit."""
+        self.pair.wait(f"{node} refuses {disk} twice", lambda: 2 <= sum(
             f"{disk} is on another disk" in event["text"] for event in self.pair.events(node, "resource-failed")))
         self.assertFalse(list((self.pair.folder / node / "running").iterdir()))
 

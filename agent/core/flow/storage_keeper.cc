@@ -77,11 +77,12 @@ StorageMap StorageKeeper::accepted(PoolIndex pool, StorageMap seen) const {
   return identifiable_in(std::move(seen));
 }
 
+bool StorageKeeper::names_agreed(PoolIndex pool) const {
+  return view_.partner.view() && !view_.partner.configuration_differs(pool);
+}
+
 std::optional<StorageRefusal> StorageKeeper::disputed_name(PoolIndex pool, const StorageMap& seen) const {
-  const PoolMachine& machine = view_.pools[pool];
-  const bool disputed =
-      view_.partner.view() ? view_.partner.configuration_differs(pool) : machine.taken_from_absent_partner();
-  if (!disputed || machine.in(PoolState::serving)) return std::nullopt;
+  if (names_agreed(pool) || view_.pools[pool].in(PoolState::serving)) return std::nullopt;
   return refusal_of_new_names(view_.config.pools[pool], seen, records_.of(pool).storage);
 }
 

@@ -47,6 +47,7 @@ class StorageKeeper {
   [[nodiscard]] StorageMap accepted(PoolIndex pool, StorageMap seen) const;
   void compare(Instant now, PoolIndex pool, const StorageMap& seen);
   [[nodiscard]] std::string accept_problem(PoolIndex pool, const StorageSighting::Look& look) const;
+  [[nodiscard]] bool names_agreed(PoolIndex pool) const;
   [[nodiscard]] std::uint64_t basis(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> look_at(PoolIndex pool) const;
   [[nodiscard]] bool unchecked(PoolIndex pool) const;

@@ -42,6 +42,11 @@ class SpareLab(SiteLab):
         for server in self.servers:
             quietly("cp", "--sparse=always", server.path("disk"), server.path("fresh"))
 
+    def set_up(self, preset):
+        disks = super().set_up(preset)
+        self.first_lun = disks[PATHS.name]
+        return disks | {PATHS.name: failure_array.add_second_path(self, PATHS.name, self.first_lun)}
+
     def fill_spare(self, pool, source):
         """Makes it a snapshot of that disk image."""
         quietly("cp", "--sparse=always", self.client.disk_file(source), self.client.disk_file(spare_of(pool)))
@@ -52,7 +57,8 @@ class SpareLab(SiteLab):
             server.fault("power-off")
             quietly("cp", "--sparse=always", server.path("fresh"), server.path("disk"))
         self.switch_on(*servers)
-        failure_array.join_paths(self, self.log_in(self.luns, servers)[PATHS.name], servers)
+        self.log_in(self.luns, servers)
+        failure_array.join_paths(self, self.first_lun, servers)
 
 
 class WrongStorage:
@@ -64,7 +70,6 @@ class WrongStorage:
 
     def set_up(self):
         quietly("cp", *map(self.lab.client.disk_file, (spare_of(PLAIN), "blank")))
-        self.disks[PATHS.name] = failure_array.add_second_path(self.lab, PATHS.name, self.disks[PATHS.name])
         self.pair.init([replace(pool, disk=self.disks[pool.name]) for pool in POOLS], self.lab.fence_options(),
                        SHORT_LIMITS)
 
