@@ -22,20 +22,28 @@ bool held_by(const DiskReservations& disk_state, ReservationKey key) {
 }
 
 struct Registered {
+  std::size_t tried = 0;
   std::set<std::size_t> paths;
   std::string missing;  // the errors on the other paths
 };
 
-Registered register_paths(ReservableDisk& disk, const Keyring& keys) {
-  Registered registered;
-  for (std::size_t path = 0; path < disk.paths(); ++path) {
-    const auto sent = disk.send(path, {ReserveOutAction::register_key, {}, keys.own()});
-    if (!sent) {
-      append(registered.missing, sent.error().text);
-    } else {
-      registered.paths.insert(path);
-    }
+void register_next_path(ReservableDisk& disk, const Keyring& keys, Registered& registered) {
+  const std::size_t path = registered.tried++;
+  if (const auto sent = disk.send(path, {ReserveOutAction::register_key, {}, keys.own()})) {
+    registered.paths.insert(path);
+  } else {
+    append(registered.missing, sent.error().text);
   }
+}
+
+// LIO refuses a path's writes once any registration of its initiator and port is removed, unless that path holds the
+// reservation. So if an earlier boot has left keys, the other paths are registered only after those are gone.
+Registered register_paths(ReservableDisk& disk, const Keyring& keys, const DiskReservations& before) {
+  const bool has_old_keys = std::ranges::any_of(
+      before.keys, [&keys](ReservationKey key) { return keys.owner_of(key) == KeyOwner::own_earlier; });
+  Registered registered;
+  while (registered.tried < disk.paths() && (!has_old_keys || registered.paths.empty()))
+    register_next_path(disk, keys, registered);
   return registered;
 }
 
@@ -89,7 +97,7 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
   if (std::string why = refusal(disk.name(), *before, keys); !why.empty()) return std::unexpected(std::move(why));
   if (std::string why = used_by_partner(disk.name(), *before, keys); !preempt && !why.empty())
     return std::unexpected(std::move(why));
-  const Registered registered = register_paths(disk, keys);
+  Registered registered = register_paths(disk, keys, *before);
   if (registered.paths.empty())
     return std::unexpected(disk.name() + ": registration failed on every path: " + registered.missing);
   std::string last;
@@ -101,6 +109,10 @@ std::expected<std::string, std::string> take(ReservableDisk& disk, const Keyring
       return std::unexpected(std::move(why));
     }
     const TakingStep step = next_step(disk.name(), *disk_state, keys);
+    if (step.kind == TakingStep::Kind::done && registered.tried < disk.paths()) {
+      while (registered.tried < disk.paths()) register_next_path(disk, keys, registered);
+      continue;
+    }
     ReserveOut command{ReserveOutAction::reserve, keys.own(), {}};
     switch (step.kind) {
       case TakingStep::Kind::done:

@@ -59,6 +59,10 @@ class SpareLab(SiteLab):
         self.switch_on(*servers)
         self.log_in(self.luns, servers)
         failure_array.join_paths(self, self.first_lun, servers)
+        for server in servers:
+            # The array then has the old server's registration beside the new session's.
+            server.must(f"for verb in logout login; do iscsiadm -m node -T {failure_array.SECOND_TARGET} --$verb; done; "
+                        "udevadm settle", LONG_S)
 
 
 class WrongStorage:

@@ -96,6 +96,15 @@ TEST_F(ASharedDisk, IsLeftAloneWhereItsReservationIsOfAnotherType) {
   EXPECT_TRUE(disk_.may_write("beta"));
 }
 
+TEST_F(ASharedDisk, GetsItsOtherPathsOnlyAfterTheKeysOfAnEarlierBootAreGone) {
+  disk_.carry_out({"alpha", 3}, {ReserveOutAction::register_key, {}, keys_of("alpha", 9).own()});
+  disk_.log.clear();
+  DiskOfNode two(disk_, "alpha", 2);
+  EXPECT_EQ(take(two, alphas_), "");
+  expect_only(alphas_, 2);
+  EXPECT_EQ(disk_.log.back(), "alpha:1 register");
+}
+
 TEST_F(ASharedDisk, IsRegisteredOverEachPath) {
   DiskOfNode two(disk_, "alpha", 2);
   EXPECT_EQ(take(two, alphas_), "");
