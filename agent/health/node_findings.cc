@@ -340,8 +340,8 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     extras.alarm(Effect::endangers,
                  {"storage", "", fmt::format("{}: {}", pool, text), run_on(node, "hapair check"), pool});
   for (const std::string& text : facts.config_problems | std::views::take(kMostOfOneKind))
-    extras.alarm(Effect::none,
-                {"configuration", "", "the active configuration has a problem: " + text, run_on(node, "hapair check")});
+    extras.alarm(Effect::none, {"configuration", "", "the active configuration has a problem: " + text,
+                                run_on(node, "hapair check")});
   check_own_network(status, facts, extras);
   check_own_mailbox(status, facts, extras);
   const std::string place = "on " + node + ", ";

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "agent/storage/layer.h"
-#include "agent/types/drbd/drbd_config.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/served_storage.h"
 
@@ -59,7 +58,8 @@ StorageName name_of_source(const StorageSource& source) {
 
 // Reserved disks count only in a pool that names no other storage. Otherwise they are members, which may be replaced.
 std::vector<StorageSource> storage_sources(const PoolConfig& pool) {
-  if (drbd_of(pool)) return {};
+  const Usages usages = usages_in({pool});
+  if (std::ranges::count(usages, Usage::Kind::replica, &Usage::kind) > 0) return {};
   const Usages provided = layers_provided_by(pool);
   std::vector<StorageSource> sources;
   for (const ResourceConfig& resource : pool.resources) {
@@ -73,7 +73,7 @@ std::vector<StorageSource> storage_sources(const PoolConfig& pool) {
     }
   }
   if (!sources.empty()) return sources;
-  for (const Usage& usage : usages_in({pool})) {
+  for (const Usage& usage : usages) {
     if (usage.kind == Usage::Kind::reserved_disk) sources.push_back({usage});
   }
   return sources;

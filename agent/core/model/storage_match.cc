@@ -61,7 +61,7 @@ const StorageIdentity* identity_in(const StorageMap& storage, StorageKey key) {
 std::optional<StorageRefusal> compare_storage(const StorageName& name, const StorageIdentity* recorded,
                                               const StorageIdentity* seen) {
   if (recorded == nullptr) return seen == nullptr ? std::nullopt : find_clone(name, *seen, *seen);
-  const StorageRefusal missing{Cause::missing, name.title, text_of_identity(*recorded)};
+  StorageRefusal missing{Cause::missing, name.title, text_of_identity(*recorded)};
   if (seen == nullptr) return name.may_be_missing ? std::nullopt : std::optional(missing);
   if (auto clone = find_clone(name, *recorded, *seen)) return clone;
   if (!is_recorded_storage(*recorded, *seen)) {
