@@ -61,8 +61,8 @@ class SpareLab(SiteLab):
         failure_array.join_paths(self, self.first_lun, servers)
         for server in servers:
             # The array then has the old server's registration beside the new session's.
-            server.must(f"for verb in logout login; do iscsiadm -m node -T {failure_array.SECOND_TARGET} --$verb; done; "
-                        "udevadm settle", LONG_S)
+            node = f"iscsiadm -m node -T {failure_array.SECOND_TARGET}"
+            server.must(f"{node} --logout && {node} --login && udevadm settle", LONG_S)
 
 
 class WrongStorage:
