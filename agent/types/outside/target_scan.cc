@@ -134,6 +134,8 @@ void scan_kernel_targets(NodeScan& scan) {
   for (const auto& [pattern, tool] : {std::pair{"/sys/kernel/config/target/core/*/*/udev_path", "targetcli"},
                                       {"/sys/kernel/config/nvmet/subsystems/*/namespaces/*/device_path", "nvmetcli"}}) {
     for (const std::string& file : paths_matching(pattern)) {
+      // hapair's own agent has made such a backstore. If it runs in the wrong place, it is a stray resource.
+      if (file.starts_with("/sys/kernel/config/target/") && file.contains("/hapair-")) continue;
       const std::string path = value_in(file);
       const agent::Usage disk{agent::Usage::Kind::device, path};
       const auto device = scan.resolver().device_of(disk);
