@@ -1,4 +1,4 @@
-// Hashes by which the nodes compare their configurations. shared_config_hash() must match the first release's.
+// Hashes by which the nodes compare their configurations. shared_config_hash() must match the oldest partner's.
 #pragma once
 
 #include <cstdint>

@@ -56,7 +56,7 @@ struct HeartbeatConfig {
 
 enum class ArbiterKind : std::uint8_t {
   none,     // a takeover needs a confirmed fence, a release or a reboot
-  mailbox,  // also the expiry of a lease on the mailbox disks (agent/core/arbiter/lease.h)
+  mailbox,  // also the expiry of a lease on the mailbox disks (agent/core/lease/node_lease.h)
   // Pacemaker places the pools through ocf:hapair:storage-pair (agent/core/placement)
   pacemaker,
   corosync,  // like mailbox, with leases on Corosync's quorum (agent/core/arbiter/quorum_lease.h)

@@ -1,5 +1,5 @@
 hapair_library(hapair_agent_core OPTIMISED
-  SOURCES arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/ownership_reader.cc arbiter/quorum_lease.cc
+  SOURCES arbiter/lease.cc arbiter/ownership_ballot.cc arbiter/quorum_lease.cc
           commands/cluster_commands.cc commands/command_router.cc commands/confirm_down_command.cc
           commands/directive_commands.cc commands/giveback_command.cc commands/inhibition_commands.cc
           commands/resource_commands.cc commands/takeover_command.cc devices/device_attempt.cc devices/device_plan.cc
@@ -12,14 +12,14 @@ hapair_library(hapair_agent_core OPTIMISED
           flow/pool_overlap.cc flow/reconciler.cc flow/record_driver.cc flow/shutdown.cc flow/standby_probe.cc
           flow/startup.cc flow/stop_recovery.cc flow/storage_watch.cc lease/lease_basis.cc
           lease/lease_agreement.cc lease/node_lease.cc lease/node_slot.cc
-          mailbox/mailbox_source.cc lease/partner_leases.cc lease/quorum_source.cc lease/witness_ballots.cc
+          lease/mailbox_source.cc lease/quorum_source.cc lease/witness_ballots.cc
           messages/cluster_messages.cc
           messages/command_messages.cc messages/copy_messages.cc messages/directive_messages.cc messages/fence_messages.cc
           messages/inhibition_messages.cc messages/lease_messages.cc messages/message.cc messages/move_messages.cc
           messages/node_messages.cc messages/outbox.cc messages/partner_messages.cc messages/pool_messages.cc
           messages/proof_text.cc messages/recovery_messages.cc model/model.cc model/partner_view.cc model/pool_change.cc
           model/transitions.cc node/directive_set.cc node/inhibition_set.cc
-          older/lease_manager.cc older/ownership_ballots.cc ownership/ownership_store.cc
+          ownership/ownership_store.cc
           ownership/permit.cc ownership/record_merge.cc partner/copies.cc partner/copy_leases.cc
           partner/disk_contact.cc partner/last_contact.cc partner/stored_proof.cc partner/partner_blocks.cc
           partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
@@ -29,7 +29,7 @@ hapair_library(hapair_agent_core OPTIMISED
           replication/copy_outdater.cc replication/write_holds.cc
           status/advisor.cc status/copy_advisor.cc status/fence_advisor.cc
           status/node_status.cc status/trouble_advisor.cc status/verdict_explainer.cc view/disk_signs.cc
-          view/engine_state.cc view/fence_rules.cc view/life_evidence.cc
+          view/engine_state.cc view/fence_rules.cc view/invariants.cc view/life_evidence.cc
           commands/accept_storage_command.cc flow/start_gate.cc flow/storage_keeper.cc messages/storage_messages.cc
           model/storage_identity.cc model/storage_match.cc ownership/storage_proof.cc partner/storage_records.cc
   LINKS fmt::fmt

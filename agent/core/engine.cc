@@ -12,6 +12,7 @@
 #include "agent/core/messages/partner_messages.h"
 #include "agent/core/model/wakeup.h"
 #include "agent/core/partner/partner_status.h"
+#include "agent/core/view/invariants.h"
 #include "ccm/base/check.h"
 #include "ccm/base/overloaded.h"
 
@@ -83,9 +84,8 @@ void Engine::route(Instant now, const Event& event) {
           [&](const StorageChecked& e) { driver_.on_storage_checked(now, e); },
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },
           [&](const LeasePreconditions& e) { on_lease_preconditions(now, e); },
-          [&](const OwnershipSeen& e) { state_.leases.on_checks(now, state_.source().on_disks_read(now, e)); },
           [&](const QuorumSeen& e) {
-            state_.leases.on_checks(now, state_.source().on_quorum_seen(now, e));
+            state_.source().on_quorum_seen(now, e);
             if (e.look.quorate) state_.node_lease.on_check(now, e.look.began);
           },
           [&](const BallotDone& e) { state_.source().on_ballot_done(now, e); },
@@ -137,7 +137,7 @@ void Engine::on_verdict(Instant now, const PartnerAssessed& event) {
 
 void Engine::on_block(Instant now, const PartnerBlock& block) {
   const PartnerStatus::News news = state_.partner.on_block(now, block);
-  if (news == PartnerStatus::News::ignored) return;
+  if (news == PartnerStatus::News::ignored || news == PartnerStatus::News::too_old) return;
   const bool restarted = news == PartnerStatus::News::restarted;
   if (restarted) state_.source().on_partner_restart();
   state_.inhibitions.follow_partner(now, *state_.partner.view());
@@ -155,7 +155,7 @@ void Engine::on_copy(Instant now, const CopySeen& seen) {
 
 void Engine::on_lease_preconditions(Instant now, const LeasePreconditions& preconditions) {
   const std::uint64_t digest = state_.basis.digest();
-  state_.leases.on_lease_preconditions(now, preconditions);
+  if (state_.basis.update(now, preconditions)) state_.source().check_soon(now);
   // A takeover may have been refused only because the arbiter was not known yet.
   if (state_.basis.digest() == digest || state_.config.policy.fences) return;
   driver_.retry_takeovers();
@@ -215,7 +215,6 @@ void Engine::act(Instant now) {
   state_.storage_records.run(now);
   state_.publisher.set_storage_faults(keeper_.faults());
   state_.placement().notify_cluster(now);
-  state_.leases.log_left_under_lease(now);
   log_isolation(now);
   record_.flush(now);
   state_.publisher.set_phase(boot_phase(state_));
@@ -223,23 +222,23 @@ void Engine::act(Instant now) {
 
 // Asks the arbiter, and limits the watchdog to the end of the leases.
 void Engine::guard(Instant now) {
-  std::optional<Instant> deadline = reconciler_.poll_leases(now);
+  reconciler_.poll_leases(now);
   state_.node_lease.update_cover(now);
+  std::optional<Instant> deadline = state_.node_lease.inherited_deadline();
   if (const auto end = state_.node_lease.watchdog_deadline(); end && state_.agreement.needs_guard(now))
     deadline = std::min(deadline.value_or(*end), *end);
   state_.basis.feed_until(deadline);
 }
 
 void Engine::follow_copies() {
-  state_.copy_leases.update(state_.publisher.next_serial());
+  state_.copy_leases.update();
   state_.copies.follow_witness(state_.basis.digest());
   state_.copies.follow_partner();
   state_.witness.update();
   for (PoolIndex i = 0; i < state_.pools.size(); ++i) {
-    const Epoch harmless = state_.copy_leases.harmless(i);
-    state_.copies.store_agreement(i, {harmless, state_.witness.promised_on(i)});
+    state_.copies.store_agreement(i);
     // The next owner's epoch is then above the witness's, so that its ordinary ballot is harmless from the start.
-    state_.ownership.raise_epoch_floor(i, harmless);
+    state_.ownership.raise_epoch_floor(i, state_.copy_leases.harmless(i));
   }
 }
 
@@ -270,7 +269,6 @@ std::optional<Instant> Engine::next_wakeup() const {
   state_.signs.add_wakeups(wakeup);
   state_.outdater.add_wakeups(wakeup);
   state_.copy_leases.add_wakeups(wakeup);
-  state_.witness.add_wakeups(wakeup);
   state_.node_lease.add_wakeups(wakeup);
   state_.agreement.add_wakeups(wakeup);
   state_.placement().add_wakeups(wakeup);
@@ -285,6 +283,8 @@ std::optional<Instant> Engine::next_wakeup() const {
   state_.storage_records.add_wakeups(wakeup);
   return wakeup.earliest();
 }
+
+std::optional<std::string> Engine::broken_invariant() const { return agent::broken_invariant(state_); }
 
 bool Engine::wants_sighting() const {
   return state_.partner.proven_down() || state_.partner.verdict() == heartbeat::Verdict::rebooted ||

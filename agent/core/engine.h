@@ -56,14 +56,13 @@ class Engine {
   // The next step publishes the block with a new serial.
   void republish() { state_.publisher.republish(); }
 
+  // For tests; see invariants.h.
+  [[nodiscard]] std::optional<std::string> broken_invariant() const;
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // The engine needs every authenticated read of the partner's status, not only those that show a change.
   [[nodiscard]] bool wants_sighting() const;
-  // The decision that reads of the mailbox disks are checked against; empty if the pool needs no reads.
-  [[nodiscard]] const std::optional<ccm::OwnershipDecision>& lease_decision(PoolIndex pool) const {
-    return state_.source().own_decision(pool);
-  }
+
   [[nodiscard]] ccm::AgentBlockLayout block() const { return state_.publisher.block(); }
   [[nodiscard]] ccm::AgentExtensionLayout extension() const { return state_.publisher.extension(); }
 
@@ -79,6 +78,7 @@ class Engine {
   [[nodiscard]] std::vector<InhibitionReport> inhibitions(Instant now) const { return state_.inhibitions.report(now); }
   [[nodiscard]] const heartbeat::Assessment& assessment() const { return state_.partner.assessment(); }
   [[nodiscard]] const std::optional<PartnerView>& partner() const { return state_.partner.view(); }
+  [[nodiscard]] bool partner_too_old() const { return state_.partner.too_old(); }
   [[nodiscard]] bool hears_partner() const { return state_.partner.responds(); }
   [[nodiscard]] bool partner_known_down() const { return state_.partner.proven_down(); }
   [[nodiscard]] std::string_view partner_life_evidence() const { return life_evidence(state_); }
@@ -125,10 +125,10 @@ class Engine {
   FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence, state_.power,
                        state_.limit, state_.history, state_.node_lease, driver_};
   ProofKeeper proofs_{state_, state_.out, state_.store, state_.partner};
-  PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.leases, state_.moves, driver_};
+  PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.moves, driver_};
   StopRecovery stops_{state_, state_.out, state_.evacuation, state_.basis, state_.resets, driver_};
-  Reconciler reconciler_{state_,       state_.out, state_.leases, state_.placement(),
-                         state_.moves, driver_,    follower_,     stops_};
+  Reconciler reconciler_{state_,       state_.out, state_.source(), state_.placement(),
+                         state_.moves, driver_,    follower_,       stops_};
   PoisonHandler poisoning_{state_, state_.out, state_.store, state_.poison, state_.partner, state_.fence, driver_};
   RecordDriver record_{state_, state_.out, state_.store, driver_};
   Shutdown shutdown_{state_, state_.out, state_.lifecycle, driver_, poisoning_, stops_};

@@ -79,8 +79,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
           [this](const ClusterReported& reported) { step(reported); },
           [this](const std::string& sentence) { log_event(Severity::warning, "cluster-trouble", sentence); }),
       cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::log_event, this)),
-      arbiter_(loop, clock, config_, engine_, {parts.run_id, parts.pair_key},
-               std::bind_front(&Agent::step_for_lease, this), std::bind_front(&Agent::log_event, this)),
+      arbiter_(loop, clock, config_, {parts.run_id, parts.pair_key}, std::bind_front(&Agent::step_for_lease, this),
+               std::bind_front(&Agent::log_event, this)),
       fleet_(clock, config_, engine_),
       alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::log_event, this)),
       load_(config_.heartbeat.floor),
@@ -289,13 +289,12 @@ void Agent::run(const Command& command) {
                  [this](const SetPhase& c) { set_phase(c.phase); },
                  [this](const DiscardRecord&) { discard_record(); },
                  [this](const RunBallot& c) { arbiter_.run(c); },
-                 [this](const ReadOwnership& c) { arbiter_.read_ownership(c.pool); },
                  [this](const CheckQuorum&) { arbiter_.check_quorum(); },
                  [this](const FeedUntil& c) { link_.feed(c.until); },
                  [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
                  [this](const ReportToCluster& c) { cluster_.tell(c.word); },
                  [this](const SwapResources&) { reloader_.swap_resources(); },
-                 [this](const PoolsChanged& c) { reloader_.on_pools_changed(c.problem); },
+                 [this](const PoolsChanged& c) { reloader_.on_pools_changed(c); },
              },
              command);
 }
@@ -423,12 +422,11 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
 
 control::v1::PartnerReply Agent::ask_partner(const control::v1::PartnerRequest& request) {
   const heartbeat::Verdict verdict = engine_.assessment().verdict;
-  const std::optional<PartnerView>& view = engine_.partner();
-  const bool answers = heartbeat::answers(verdict) && view;
-  if (request.ticket() != 0 || (answers && view->extended)) return relay_.ask(request);
+  if (request.ticket() != 0 || (heartbeat::answers(verdict) && engine_.partner())) return relay_.ask(request);
   control::v1::PartnerReply reply;
-  reply.set_problem(fmt::format("{} {}", config_.pair.partner.view(),
-                                answers ? "runs an older hapair" : fmt::format("is {}", heartbeat::text_of(verdict))));
+  reply.set_problem(
+      fmt::format("{} is {}", config_.pair.partner.view(),
+                  engine_.partner_too_old() ? "on a release that is too old" : heartbeat::text_of(verdict)));
   return reply;
 }
 
@@ -446,8 +444,7 @@ void Agent::partner_published(const PartnerBlock& status) {
   const ccm::AgentBlockLayout& block = status.block;
   step(status);
   if (const auto& view = engine_.partner(); view && view->run_id == block.agent_life && view->serial == block.serial)
-    relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0,
-                             (node_word(block, NodeField::mixed_high) & kDecryptsRelay) != 0);
+    relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0);
   forget_reservations();
   compare_fence_targets();
 }

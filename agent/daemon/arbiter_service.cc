@@ -6,15 +6,12 @@
 
 namespace hapair::agent {
 
-ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
+ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config,
                                const MailboxArbiter::Parts& parts, std::function<void(const Event&)> step,
                                LogEvent log_event)
     : step_(std::move(step)) {
   if (config.arbiter == ArbiterKind::mailbox) {
-    mailbox_.emplace(loop, config, parts, step_,
-                     [&engine](PoolIndex pool) -> const std::optional<ccm::OwnershipDecision>& {
-                       return engine.lease_decision(pool);
-                     });
+    mailbox_.emplace(loop, config, parts, step_);
   } else if (config.arbiter == ArbiterKind::corosync) {
     auto trouble = [log = std::move(log_event)](const std::string& sentence) {
       if (!sentence.empty()) return log(Severity::warning, "corosync-trouble", sentence);
@@ -27,10 +24,6 @@ ArbiterService::ArbiterService(sd_event* loop, const Clock& clock, const AgentCo
 
 void ArbiterService::run(const RunBallot& ballot) {
   if (mailbox_) mailbox_->run(ballot);
-}
-
-void ArbiterService::read_ownership(PoolIndex pool) {
-  if (mailbox_) mailbox_->look(pool);
 }
 
 void ArbiterService::check_quorum() {

@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "agent/config/agent_config.h"
-#include "agent/core/engine.h"
 #include "agent/daemon/log_event.h"
 #include "agent/proof/corosync/quorum_arbiter.h"
 #include "agent/proof/mailbox/mailbox_arbiter.h"
@@ -16,11 +15,10 @@ namespace hapair::agent {
 class ArbiterService {
  public:
   // The references outlive this.
-  ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const Engine& engine,
-                 const MailboxArbiter::Parts& parts, std::function<void(const Event&)> step, LogEvent log_event);
+  ArbiterService(sd_event* loop, const Clock& clock, const AgentConfig& config, const MailboxArbiter::Parts& parts,
+                 std::function<void(const Event&)> step, LogEvent log_event);
 
   void run(const RunBallot& ballot);
-  void read_ownership(PoolIndex pool);
   void check_quorum();
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
   // Called every second.

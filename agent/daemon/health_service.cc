@@ -34,7 +34,8 @@ void HealthService::configure() {
 void HealthService::update_faults() {
   const auto& [config, engine, link, pools, fencing, holds] = sources_;
   NodeFaults faults = checks_.faults();
-  faults.node = static_cast<std::uint16_t>(faults.node | fencing.faults() | extra_faults_);
+  faults.node = static_cast<std::uint16_t>(faults.node | fencing.faults() | extra_faults_.node);
+  faults.unready |= extra_faults_.unready;
   if (!first_look_done_) faults.node |= NodeFaults::kUnchecked;
   if (state_disk_full_) faults.node |= NodeFaults::kStateDiskFull;
   for (PoolIndex i = 0; i < config.pools.size(); ++i) {
@@ -60,7 +61,8 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   first_look_done_ |= probed && sources_.pools.storage().surveyed();
   update_faults();
   control::v1::NodeReport report = own_report(status, local_facts());
-  if (std::exchange(extra_faults_, extra_faults(report)) != extra_faults(report)) update_faults();
+  extra_faults_ = extra_faults(status, report);
+  update_faults();
   for (control::v1::Hold& hold : own_holds(status, sources_.holds.notes())) *report.add_holds() = std::move(hold);
   for (const control::v1::PoolStatus& pool : status.pools()) {
     if (pool.replication().size_bytes() == 0) continue;
@@ -77,12 +79,12 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
     entry.set_identity(printable_line(disk.identity));
   }
   checks_.compare_reports(report, reports_.partner_report(now));
-  const std::optional<PartnerView>& partner = sources_.engine.partner();
-  if (heartbeat::answers(sources_.engine.assessment().verdict) && partner && partner->extended)
+  if (heartbeat::answers(sources_.engine.assessment().verdict) && sources_.engine.partner())
     reports_.offer(now, report);
   const control::v1::Health health = assess(status);
   // Before a slow monitor counts as failed, both nodes should know whether they reach the pool's disks.
-  const bool slow = std::ranges::count(health.findings(), kSlowMonitorCheck, &control::v1::HealthFinding::check) > 0;
+  const bool slow =
+      std::ranges::any_of(health.findings(), [](const auto& each) { return has_code(each, "slow-monitor"); });
   if (!std::exchange(monitor_slow_, slow) && slow) checks_.hurry();
   if (auto text = changes_.take(now, health))
     outputs_.log(
@@ -96,8 +98,9 @@ LocalFacts HealthService::local_facts() const {
   if (sources_.engine.storage_unchecked()) facts.faults.node |= NodeFaults::kUnchecked;
   // The other gaps of such a pool describe storage that is not the pool's.
   for (PoolIndex i = 0; i < facts.gaps.size(); ++i) {
-    if (const NodeReason wrong = sources_.engine.pool_report(i).wrong_storage; !wrong.empty())
-      facts.gaps[i] = {{true, wrong.why, wrong.to_do}};
+    const NodeReason wrong = sources_.engine.pool_report(i).wrong_storage;
+    facts.wrong_storage[i] = !wrong.empty();
+    if (!wrong.empty()) facts.gaps[i] = {{true, wrong.why, wrong.to_do}};
   }
   for (const Conflict& conflict : sources_.pools.storage().conflicts()) facts.conflicts.push_back(conflict.text);
   for (const VolatileCache& cache : sources_.pools.storage().volatile_caches())
@@ -131,9 +134,12 @@ bool HealthService::briefly_silent(const control::v1::StatusReply& status) const
 control::v1::Health HealthService::assess(const control::v1::StatusReply& status) {
   if (briefly_silent(status)) return last_;
   const auto& [config, engine, link, pools, fencing, holds] = sources_;
-  std::vector<std::string> to_do;
+  std::vector<Advice> to_do;
   to_do.reserve(config.pools.size());
-  for (PoolIndex i = 0; i < config.pools.size(); ++i) to_do.push_back(engine.pool_reason(i).to_do);
+  for (PoolIndex i = 0; i < config.pools.size(); ++i) {
+    const NodeReason reason = engine.pool_reason(i);
+    to_do.push_back({reason.to_do, reason.passes});
+  }
   control::v1::Health health = assess_health(status, {.local = local_facts(),
                                                       .automatic_takeover = config.takeover.automatic,
                                                       .partner = engine.partner(),

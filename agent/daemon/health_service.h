@@ -64,7 +64,7 @@ class HealthService {
   bool state_disk_full_ = false;
   bool first_look_done_ = false;  // at the resources and the storage
   bool monitor_slow_ = false;
-  std::uint16_t extra_faults_ = 0;
+  NodeFaults extra_faults_;
   NodeFaults faults_;  // as last sent to the engine
 };
 

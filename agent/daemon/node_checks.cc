@@ -145,6 +145,7 @@ NodeFaults NodeChecks::faults() {
 
 LocalFacts NodeChecks::facts() const {
   LocalFacts facts{.file_problem = files_.problem(),
+                   .key_replaced = files_.key_replaced(),
                    .file_needs_restart = files_.needs_restart(),
                    .voting_disks = static_cast<int>(deciding_disks(config_.pair).size()),
                    .lossy_links = lossy_links_,

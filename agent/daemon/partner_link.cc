@@ -263,11 +263,8 @@ void PartnerLink::take_notice(const ccm::ObservationLayout& raw) {
   deliver({notice.agent, beat->boot_id, notice_channel_, reported_heard_, notice.extension});
 }
 
-// An older ccmd cannot publish this node's extension. Both nodes must then keep the older rules.
-void PartnerLink::deliver(PartnerBlock status) {
-  if (!client_) return;
-  if (!client_->carries_extension()) status.extension = {};
-  listener_->partner_published(status);
+void PartnerLink::deliver(const PartnerBlock& status) {
+  if (client_) listener_->partner_published(status);
 }
 
 void PartnerLink::update_heard(Instant now) {
@@ -286,10 +283,7 @@ void PartnerLink::set_refused_config(bool refused) {
   if (client_) client_->set_refused_config(refused);
 }
 
-std::string PartnerLink::ccm_version() const {
-  if (!client_) return {};
-  return client_->ccm_version().empty() ? kFirstRelease : client_->ccm_version();
-}
+std::string PartnerLink::ccm_version() const { return client_ ? client_->ccm_version() : std::string(); }
 
 void PartnerLink::feed(const std::optional<Instant>& until) {
   feed_given_ = true;

@@ -97,7 +97,7 @@ class PartnerLink final : public Poisoner {
   void take(const ccm::ObservationLayout& raw);
   void take_page(const ccm::ObservationLayout& raw, const ccm::StatusView& page);
   void take_notice(const ccm::ObservationLayout& raw);
-  void deliver(PartnerBlock status);
+  void deliver(const PartnerBlock& status);
   void update_heard(Instant now);
   [[nodiscard]] bool rails_silent() const;
   void report(const heartbeat::Assessment& assessment);

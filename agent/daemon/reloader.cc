@@ -6,7 +6,6 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/core/messages/reload_again.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/reload_plan.h"
 #include "agent/rules/change_rules.h"
@@ -64,13 +63,13 @@ void Reloader::start(const StartNotes& notes) {
     hooks_.set_refused(true);
     refuse("a restart of hapaird", some_of(notes.problems, " (hapair check)"));
   } else if (interrupted) {
-    refuse("an operator", "hapaird ended during the reload; run hapair reload again");
+    refuse("an operator", {"hapaird ended during the reload; run hapair reload again"});
   } else {
     due_ = notes.previous_pools;
   }
 }
 
-std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::string& by) const {
+std::expected<Reloader::Pending, Refused> Reloader::prepare(const std::string& by) const {
   hooks_.expect_delay();
   auto next = load_agent_config(config_.source.file(), config_.places);
   if (!next) return std::unexpected(some_of(next.error().lines(), " (hapair check)"));
@@ -88,10 +87,11 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
   if (const auto problems = pools_.storage().problems_in(*next); !problems.empty())
     return std::unexpected(some_of(problems, " (hapair check)"));
   if (hooks_.turns_fixed() && shifts_turns(config_, *next)) {
-    return std::unexpected(
+    return std::unexpected(Refused(
         fmt::format("this change would shift the turns to fence, so both nodes could lose power. Leave the pools and "
-                    "the takeover timing as they were for now{}{} is back or confirmed down",
-                    msg::kReloadAgain, config_.pair.partner.view()));
+                    "the takeover timing as they were for now; reload again when {} is back or confirmed down",
+                    config_.pair.partner.view()),
+        true));
   }
   std::vector<std::string> steps = reload_steps(config_, *next);
   const bool restarts = needs_new_engine(config_, *next);
@@ -101,7 +101,7 @@ std::expected<Reloader::Pending, std::string> Reloader::prepare(const std::strin
 CommandReply Reloader::plan() const {
   if (pending_ || restarting_) return {.accepted = false, .text = "another reload is in progress"};
   const auto pending = prepare({});
-  if (!pending) return {.accepted = false, .text = pending.error()};
+  if (!pending) return {.accepted = false, .text = pending.error().why};
   std::string text;
   for (const std::string& step : pending->steps) text += step + "\n";
   for (const std::string& key : pending->change.at_once) {
@@ -117,7 +117,7 @@ CommandReply Reloader::reload(const std::string& by) {
   auto pending = prepare(by);
   if (!pending) return refuse(by, pending.error());
   if (const std::string busy = hooks_.busy(); !pending->change.at_once.empty() && !busy.empty())
-    return refuse(by, fmt::format("{}{}that has finished", busy, msg::kReloadAgain));
+    return refuse(by, {busy + "; reload again when that has finished", true});
   refused_.clear();
   if (pending->steps.empty()) return apply(std::move(*pending));
   pending_ = std::move(*pending);
@@ -127,7 +127,7 @@ CommandReply Reloader::reload(const std::string& by) {
   std::ignore = reload_marker(config_).save(*config_.document);
   EngineConfig next = engine_config(pending_->next);
   hooks_.step(ChangePools{std::move(next.pools), next.shared_config_hash, pools_.storage().moves_in(pending_->next)});
-  return {.accepted = true, .text = "applying: " + steps};
+  return {.accepted = true, .text = steps, .under_way = true};
 }
 
 void Reloader::check_storage(const CheckStorage& command) {
@@ -143,8 +143,8 @@ void Reloader::swap_resources() {
   save(pending_->swapped ? pending_->next : config_);
 }
 
-void Reloader::on_pools_changed(const std::string& problem) {
-  pending_->outcome = problem;
+void Reloader::on_pools_changed(const PoolsChanged& result) {
+  pending_->outcome = {result.problem, result.busy};
   finishing_ = call_soon(
       loop_,
       [](sd_event_source*, void* self) {
@@ -158,8 +158,7 @@ void Reloader::finish() {
   if (!pending_ || !pending_->outcome || (pending_->swapped && !pending_->restarts && !hooks_.busy().empty())) return;
   Pending pending = *std::exchange(pending_, std::nullopt);
   reload_marker(config_).remove();
-  const std::string problem = pending.outcome.value_or("");
-  if (!problem.empty()) refuse(pending.by, problem, pending.swapped);
+  if (pending.outcome && !pending.outcome->why.empty()) refuse(pending.by, *pending.outcome, pending.swapped);
   if (!pending.swapped) return;
   if (pending.restarts) {
     log(Severity::notice, "reloaded",
@@ -191,14 +190,16 @@ void Reloader::poll(bool settled) {
   if (due_ && settled && hooks_.busy().empty()) reload("a restart of hapaird");
 }
 
-CommandReply Reloader::refuse(const std::string& by, const std::string& why, bool changed) {
+CommandReply Reloader::refuse(const std::string& by, const Refused& refusal, bool changed) {
+  const std::string& why = refusal.why;
+  refusal_passes_ = refusal.passes;
   refused_ = changed ? "it could not be undone, so the new pools are active after all: " + why : why;
   partly_applied_ = changed;
   refused_wall_us_ = clock_.wall_us();
   const std::string text = changed ? refused_ : "the previous configuration is still active: " + why;
   log(Severity::warning, "reload-refused",
       fmt::format("reload of {} by {} rejected; {}", config_.source.file(), by, text), by);
-  return {.accepted = false, .text = text};
+  return {.accepted = false, .text = text, .retry = refusal.passes};
 }
 
 void Reloader::log(Severity severity, const std::string& kind, const std::string& text, const std::string& by) const {
@@ -235,6 +236,7 @@ void Reloader::describe(control::v1::ConfigurationStatus& status) const {
   status.set_refused(refused_);
   status.set_refused_wall_us(refused_wall_us_);
   status.set_partly_applied(partly_applied_ && !refused_.empty());
+  status.set_retry(refusal_passes_ && !refused_.empty());
   status.set_reloading(pending_ || restarting_ || due_);
 }
 

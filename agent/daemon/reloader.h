@@ -43,7 +43,7 @@ class Reloader {
   // The engine's commands.
   void swap_resources();
   void check_storage(const CheckStorage& command);
-  void on_pools_changed(const std::string& problem);
+  void on_pools_changed(const PoolsChanged& result);
   // Called every second. `settled`: no pool is being probed.
   void poll(bool settled);
   void describe(control::v1::ConfigurationStatus& status) const;
@@ -57,13 +57,13 @@ class Reloader {
     std::vector<std::string> notes;
     bool restarts = false;
     bool swapped = false;
-    std::optional<std::string> outcome{};  // set when the engine has finished: its error, or empty
+    std::optional<Refused> outcome{};  // set when the engine has finished: its error, or empty
   };
 
-  [[nodiscard]] std::expected<Pending, std::string> prepare(const std::string& by) const;
+  [[nodiscard]] std::expected<Pending, Refused> prepare(const std::string& by) const;
   void finish();
   CommandReply apply(Pending pending);
-  CommandReply refuse(const std::string& by, const std::string& why, bool changed = false);
+  CommandReply refuse(const std::string& by, const Refused& refusal, bool changed = false);
   void log(Severity severity, const std::string& kind, const std::string& text, const std::string& by = {}) const;
   void save(const AgentConfig& config) const;
   void record_disks_in_background();
@@ -80,6 +80,7 @@ class Reloader {
   bool restarting_ = false;
   std::int64_t read_wall_us_;
   std::string refused_;
+  bool refusal_passes_ = false;
   bool partly_applied_ = false;
   std::int64_t refused_wall_us_ = 0;
   std::optional<BackgroundPoll<std::string>> recording_;

@@ -72,6 +72,7 @@ void ReplicationService::describe(control::v1::StatusReply& status, const contro
     shown.set_split_brain(resource.split_brain());
     if (resource.state().resync_percent) shown.set_resync_percent(*resource.state().resync_percent);
     shown.set_problem(resource.problem());
+    shown.set_connecting(resource.connecting());
     shown.set_unsupported(!resource.state().other_version.empty());
     shown.set_size_bytes(drbd_size_bytes(resource.config().minor));
     for (const control::v1::CopySize& copy : partners.copies()) {

@@ -227,6 +227,7 @@ void describe_partner(const Engine& engine, const PartnerLink& link, const Agent
     partner.set_incarnation(page->incarnation.value());
     partner.set_agent(agent_state_text(*page, watch.agent_detector().silent()));
   }
+  partner.set_too_old(engine.partner_too_old());
   if (const auto& view = engine.partner()) {
     partner.set_node_state(std::string(text_of(view->node_state)));
     reply.set_configuration_differs(view->config_hash != engine.config().shared_config_hash);

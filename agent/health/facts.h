@@ -1,6 +1,7 @@
 // What health is derived from, beside the status. All of it is cached, so that an answer never waits.
 #pragma once
 
+#include <bitset>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "agent/config/exposure.h"
 #include "agent/core/model/model.h"
 #include "agent/core/model/partner_view.h"
+#include "agent/health/finding.h"
 #include "agent/health/holds/hold_notes.h"
 #include "agent/health/readiness/readiness_call.h"
 #include "proto/control.pb.h"
@@ -36,11 +38,13 @@ struct LocalFacts {
 
   NodeFaults faults{};
   std::string file_problem{};       // for NodeFaults::kFileInvalid
+  bool key_replaced = false;        // `file_problem` is then the name of the key file
   bool file_needs_restart = false;  // for NodeFaults::kFileNotLoaded
   int voting_disks = 0;
   std::vector<std::string> conflicts{};
   std::vector<std::string> volatile_caches{};
   std::vector<std::vector<ReadinessGap>> gaps{};  // by pool
+  std::bitset<ccm::kMaxPools> wrong_storage{};    // that pool's only gap then says why
   std::vector<LossyLink> lossy_links{};
   std::vector<TakenAddress> taken_addresses{};
   std::vector<Exposure> exposures{};
@@ -57,7 +61,7 @@ struct HealthFacts {
   control::v1::NodeReport partner_report{};  // empty unless it is recent
   HoldNoteMap hold_notes{};
   std::vector<control::v1::PoolSummary> services{};  // by pool: its service, addresses and clients
-  std::vector<std::string> to_do{};                  // by pool: what an operator can do for it; may be empty
+  std::vector<Advice> to_do{};                       // by pool: what an operator can do for it; may be empty
 };
 
 // True if `facts.partner` is current.

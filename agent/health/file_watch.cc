@@ -34,10 +34,11 @@ void FileWatch::look(const AgentConfig& active) {
   const auto written = load_agent_config(active.source.file(), active.places);
   exposures_ = exposures_of(written ? *written : active);
   const auto keys = ccm::load_keys(active.pair.key_file);
-  problem_ = !written                                                 ? written.error().lines().front()
-             : !keys                                                  ? keys.error()
-             : ccm::fingerprint_of(keys->storage) != key_fingerprint_ ? active.pair.key_file + kKeyReplaced
-                                                                      : "";
+  key_replaced_ = written && keys && ccm::fingerprint_of(keys->storage) != key_fingerprint_;
+  problem_ = !written        ? written.error().lines().front()
+             : !keys         ? keys.error()
+             : key_replaced_ ? active.pair.key_file
+                             : "";
   faults_ = problem_.empty() ? 0 : NodeFaults::kFileInvalid;
   if (keys && keys->other) faults_ |= NodeFaults::kKeyRotation;
   if (!written) return;

@@ -9,9 +9,6 @@
 
 namespace hapair::agent {
 
-// The end of the problem for a valid key file that the daemons have not loaded.
-inline constexpr const char* kKeyReplaced = " differs from the key in use";
-
 class FileWatch {
  public:
   // `key_fingerprint` identifies the storage key in use.
@@ -22,6 +19,8 @@ class FileWatch {
   // Bits of NodeFaults::node.
   [[nodiscard]] std::uint16_t faults() const { return faults_; }
   [[nodiscard]] const std::string& problem() const { return problem_; }
+  // The key file is valid, but is not the one in use. problem() is then its name.
+  [[nodiscard]] bool key_replaced() const { return key_replaced_; }
   // The file has a change that a reload cannot apply.
   [[nodiscard]] bool needs_restart() const { return needs_restart_; }
   [[nodiscard]] const std::vector<Exposure>& exposures() const { return exposures_; }
@@ -33,6 +32,7 @@ class FileWatch {
   std::shared_ptr<const nlohmann::json> compared_with_;
   std::uint16_t faults_ = 0;
   std::string problem_;
+  bool key_replaced_ = false;
   bool needs_restart_ = false;
   std::vector<Exposure> exposures_;
 };

@@ -1,57 +1,68 @@
-// Builds the findings of `hapair health`.
+// Builds the findings of `hapair health` from their table, and reads them.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
-#include "agent/core/model/health_level.h"
+
+#include "agent/health/finding_table.h"
 #include "proto/control.pb.h"
 
 namespace hapair::agent {
 
-// What a finding means for a takeover by its node. Health's first line follows from these alone, so use `none` only if
-// the takeover works in spite of the finding, or if another check judges the same cause.
-enum class Effect : std::uint8_t { none, blocks, endangers };
-std::string_view text_of(Effect effect);
-
-struct Finding {
-  const char* check;
-  std::string node;  // empty: both
-  std::string text;
-  std::string next_step;
-  std::string pool{};
-  bool planned = false;
+// A next step that depends on the case.
+struct Advice {
+  std::string text{};
+  bool passes = false;  // it is to wait
 };
+
+// What a check knows beside the code. The table's texts name these.
+struct Particulars {
+  std::string pool{};
+  std::string subject{};  // a link, resource, device or address
+  std::string detail{};
+  Advice advice{};
+};
+
+// `node` is the one with the problem, or the one that has found a problem of the pair.
+control::v1::HealthFinding make_finding(const FindingKind& kind, const std::string& node, const std::string& other,
+                                        const Particulars& about);
 
 class Findings {
  public:
-  void warn(Effect effect, Finding finding) { add(HealthLevel::warning, effect, std::move(finding)); }
-  void alarm(Effect effect, Finding finding) { add(HealthLevel::critical, effect, std::move(finding)); }
+  explicit Findings(const control::v1::StatusReply& status) : self_(status.node()), partner_(status.partner()) {}
+
+  void add(const FindingCode& code, const std::string& node, const Particulars& about = {}) {
+    add(make_finding(code.kind(), node, node == self_ ? partner_ : self_, about));
+  }
   // A finding with the same text as an earlier one is dropped. If its node differs, the effect applies to both.
   void add(const control::v1::HealthFinding& finding);
-
   [[nodiscard]] const std::vector<control::v1::HealthFinding>& all() const { return all_; }
 
  private:
-  void add(HealthLevel level, Effect effect, Finding finding);
-
+  std::string self_;
+  std::string partner_;
   std::vector<control::v1::HealthFinding> all_;
 };
 
+inline bool has_code(const control::v1::HealthFinding& finding, const FindingCode& code) {
+  return finding.code() == code.kind().code;
+}
+// Nothing for a code that this release does not know.
+inline Prevents prevented_by(const control::v1::HealthFinding& finding) {
+  const FindingKind* kind = find_kind(finding.code());
+  return kind == nullptr ? finding_table::kNothing : kind->prevents;
+}
+
 // A next step: "run on beta: hapair prepare". `before` is what to do first; it may be empty.
 std::string run_on(std::string_view node, std::string_view command, std::string_view before = {});
-
-// The next step if the nodes' files differ. Neither node can tell which one is outdated.
-inline std::string apply_right_file() { return run_on("", "hapair apply", "go to the node that has the right file"); }
-
 // The next step if a fence device of `node` fails. A BMC loses power with its server.
 std::string repair_fence_device(const control::v1::StatusReply& status, const std::string& node);
-
 // "TEXT: DETAIL", or only the text if there is no detail.
 std::string with_detail(const std::string& text, const std::string& detail);
-
-// The first failed resource of the pool on this node, with its error. Empty if there is none.
+// The first resource of the pool on this node that has an error. Null if there is none.
+const control::v1::ResourceStatus* failed_resource(const control::v1::PoolStatus& pool);
+// That resource with its error. Empty if there is no failure.
 std::string failure_cause(const control::v1::PoolStatus& pool);
 
 }  // namespace hapair::agent

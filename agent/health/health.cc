@@ -6,6 +6,7 @@
 #include "agent/health/hold_list.h"
 #include "agent/health/link_checks.h"
 #include "agent/health/node_findings.h"
+#include "agent/health/notices.h"
 #include "agent/health/replication_checks.h"
 #include "agent/health/service_checks.h"
 #include "agent/health/takeover_checks.h"
@@ -36,8 +37,8 @@ void list_nodes(const StatusReply& status, const HealthFacts& facts, Health& hea
     node.set_state(name == status.node() ? node_word(status, name, status.state())
                    : partner_reports(status, facts)
                        ? node_word(status, name, std::string(text_of(facts.partner->node_state)))
-                   : verdict == heartbeat::Verdict::alive ? "starting"
-                                                          : verdict);
+                   : verdict == heartbeat::Verdict::alive && !status.partner_status().too_old() ? "starting"
+                                                                                                : verdict);
   }
 }
 
@@ -68,13 +69,15 @@ bool partner_reports(const StatusReply& status, const HealthFacts& facts) {
 
 Health assess_health(const StatusReply& status, const HealthFacts& facts) {
   Health health;
-  Findings findings;
+  Findings findings(status);
   check_links(status, facts, findings);
   check_nodes(status, facts, findings);
   check_services(status, facts, findings, health);
   check_replication(status, findings);
   check_takeovers(status, facts, findings);
   list_findings(findings, health);
+  const Findings notices = notices_of(status);
+  health.mutable_notices()->Add(notices.all().begin(), notices.all().end());
   list_nodes(status, facts, health);
   list_holds(status, facts, health);
   judge_directions(status.node(), status.partner(), health);

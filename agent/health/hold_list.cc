@@ -22,29 +22,34 @@ Hold make_hold(std::string_view kind, const std::string& subject, const std::str
   return hold;
 }
 
+// The next step of the finding that a hold of this node or pool causes.
+std::string release_of(const FindingCode& code, const std::string& name) {
+  return make_finding(code.kind(), name, "", {.pool = name}).next_step();
+}
+
 Hold shared_hold(const StatusReply& status, const HoldKey& key) {
   const std::string& name = key.subject;
-  const auto hold = [&](const std::string& text, const std::string& command) {
-    return make_hold(text_of(key.kind), name, name + text, run_on("", "hapair " + command));
+  const auto hold = [&](const std::string& text, const std::string& release) {
+    return make_hold(text_of(key.kind), name, name + text, release);
   };
   switch (key.kind) {
     case HoldKind::stopped:
-      return hold(" is held stopped", "pool start " + name);
+      return hold(" is held stopped", release_of("pool-stopped", name));
     case HoldKind::pinned:
       return hold(
           " is pinned to " + std::ranges::find(status.pools(), name, &control::v1::PoolStatus::name)->pinned_to(),
-          "pool clear " + name);
+          run_on("", "hapair pool clear " + name));
     case HoldKind::pool_maintenance:
-      return hold(" is in maintenance", "pool maintenance " + name + " off");
+      return hold(" is in maintenance", release_of("pool-maintenance", name));
     case HoldKind::standby:
       break;
   }
-  return hold(" is in standby", "standby off " + name);
+  return hold(" is in standby", release_of("node-standby", name));
 }
 
 Hold local_hold(const std::string& what, const std::string& node) {
-  if (what.ends_with("maintenance"))
-    return make_hold("maintenance", node, node + " is in maintenance", run_on(node, "hapair maintenance off"));
+  if (what == Inhibited::maintenance)
+    return make_hold("maintenance", node, node + " is in maintenance", release_of("node-maintenance", node));
   return make_hold("no-" + what, node, "automatic " + what + " is disabled on " + node,
                    run_on(node, "hapair enable " + what));
 }
@@ -57,7 +62,7 @@ void advise_on_release(const StatusReply& status, Hold& hold, control::v1::Healt
       outdated ? run_on(hold.subject() == status.node() ? status.partner() : status.node(), "hapair apply")
                : run_on("", "hapair pair start");
   for (control::v1::HealthFinding& finding : *health.mutable_findings()) {
-    if (finding.next_step() == hold.release() || (outdated && finding.next_step() == apply_right_file()))
+    if (finding.next_step() == hold.release() || (outdated && finding.next_step() == kApplyRightFile))
       finding.set_next_step(release);
   }
   hold.set_release(release);

@@ -13,10 +13,6 @@ std::set<HoldKey> shared_holds(const control::v1::StatusReply& status);
 std::vector<control::v1::Hold> own_holds(const control::v1::StatusReply& status, const HoldNoteMap& notes);
 void list_holds(const control::v1::StatusReply& status, const HealthFacts& facts, control::v1::Health& health);
 
-// The next step while `hapair apply` has disabled takeover. The partner may be silent and still serve, so a takeover
-// could fence it.
-inline constexpr const char* kFinishApply =
-    "wait for hapair apply, or run it again; only if the other node is off, use hapair enable takeover";
 bool held_by_apply(const control::v1::StatusReply& status);
 // The standby of a node that has missed a change of the configuration. Null if there is none.
 const control::v1::Hold* outdated_file_hold(const control::v1::Health& health);

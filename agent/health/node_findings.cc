@@ -36,48 +36,29 @@ void check_faults(const StatusReply& status, const std::string& node, unsigned f
                   Findings& findings) {
   const auto has = [faults](unsigned fault) { return (faults & fault) != 0; };
   if (has(NodeFaults::kFenceDevice))
-    findings.warn(Effect::none,
-                  {"fencing", node, with_detail("a fence device of " + node + " needs attention", details.fence),
-                   repair_fence_device(status, node)});
-  if (has(NodeFaults::kStateDiskFull))
-    findings.warn(Effect::none, {"state-disk", node, "the state disk of " + node + " is full",
-                                 "free some space in state_dir on " + node});
-  if (has(NodeFaults::kWatchdog))
-    findings.warn(Effect::none, {"leases", node, "the watchdog of " + node + " is not armed",
-                                 run_on(node, "hapair status --verbose")});
-  if (has(NodeFaults::kKeyRotation))
-    findings.warn(Effect::none,
-                  {"key", node, "a key rotation is unfinished on " + node, run_on(node, "hapair key rotate")});
-  if (has(NodeFaults::kFileInvalid) && details.key_replaced)
-    findings.warn(Effect::none, {"configuration", node, "on " + node + ", " + details.file,
-                                 run_on(node, "hapair restart", "make sure that both nodes have this key")});
-  if (has(NodeFaults::kFileInvalid) && !details.key_replaced)
-    findings.warn(
-        Effect::none,
-        {"configuration", node,
-         with_detail(node + " would not rejoin after a reboot, because its configuration or key file is invalid",
-                     details.file),
-         run_on(node, "hapair check", "correct the file")});
-  if (has(NodeFaults::kFileNotLoaded) && details.reloading)
-    findings.warn(Effect::none, {"configuration", node, "a reload is in progress on " + node,
-                                 "wait until no pool is starting, stopping or being taken over"});
-  if (has(NodeFaults::kFileNotLoaded) && !details.reloading)
-    findings.warn(
-        Effect::none,
-        {"configuration", node,
-         with_detail("the configuration file on " + node + " differs from the active one", details.refused_reload),
-         details.needs_restart ? run_on(node, "hapair restart")
-                               : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that")});
-  if (has(NodeFaults::kUnchecked))
-    findings.warn(Effect::endangers, {"readiness", node, node + " " + kStillChecking, "wait a moment"});
+    findings.add("fence-device", node, {.detail = details.fence, .advice = {repair_fence_device(status, node)}});
+  if (has(NodeFaults::kStateDiskFull)) findings.add("state-disk-full", node);
+  if (has(NodeFaults::kWatchdog)) findings.add("watchdog-unarmed", node);
+  if (has(NodeFaults::kKeyRotation)) findings.add("key-rotation", node);
+  if (has(NodeFaults::kFileInvalid))
+    findings.add(details.key_replaced ? FindingCode("key-replaced") : FindingCode("file-invalid"), node,
+                 {.detail = details.file});
+  if (has(NodeFaults::kFileNotLoaded) && details.reloading) findings.add("reloading", node);
+  if (has(NodeFaults::kFileNotLoaded) && !details.reloading) {
+    const std::string load = details.needs_restart
+                                 ? run_on(node, "hapair restart")
+                                 : run_on(node, "hapair reload", details.refused_reload.empty() ? "" : "correct that");
+    findings.add("file-not-loaded", node, {.detail = details.refused_reload, .advice = {load}});
+  }
+  if (has(NodeFaults::kUnchecked)) findings.add("unchecked", node);
   if (has(NodeFaults::kConflict) && details.conflicts.empty())
     details.conflicts.push_back(node + " reports a disk, mount point or address with two users");
   for (const std::string& conflict : details.conflicts | std::views::take(kMostOfOneKind))
-    findings.alarm(Effect::blocks, {"conflict", "", conflict, run_on(node, "hapair check")});
+    findings.add("conflict", node, {.detail = conflict});
   if (has(NodeFaults::kVolatileCache) && details.caches.empty())
     details.caches.push_back("a pool on " + node + " can lose acknowledged writes");
   for (const std::string& cache : details.caches | std::views::take(kMostOfOneKind))
-    findings.warn(Effect::none, {"write-cache", node, cache, run_on(node, "hapair check")});
+    findings.add("write-cache", node, {.detail = cache});
 }
 
 std::string cleanup_command(const PoolStatus& pool, const ResourceStatus* resource = nullptr) {
@@ -99,39 +80,26 @@ class PoolFindings {
         under_pacemaker_(status.arbiter() == ArbiterKind::pacemaker),
         findings_(findings) {}
 
-  void unready(const std::string& why, std::string next_step) {
-    if (serves_ || pool_.stopped()) {
-      findings_.warn(Effect::none,
-                     {"pool", node_, fmt::format("{} could not start {} again: {}", node_, pool_.name(), why),
-                      std::move(next_step), pool_.name()});
-    } else {
-      findings_.alarm(Effect::blocks, {"pool", node_, fmt::format("{} cannot serve {}: {}", node_, pool_.name(), why),
-                                       std::move(next_step), pool_.name()});
-    }
+  void unready(const std::string& why, const std::string& next_step, const FindingCode& code = "cannot-serve") {
+    findings_.add(serves_ || pool_.stopped() ? FindingCode("cannot-start-again") : code, node_,
+                  {.pool = pool_.name(), .detail = why, .advice = {next_step}});
   }
 
   // It is tried again after a pause, so a takeover may work.
   void failed(const std::string& why) {
-    if (pool_.stopped()) return;
-    findings_.alarm(Effect::endangers,
-                    {"pool", node_, fmt::format("{} may be unable to serve {}: {}", node_, pool_.name(), why),
-                     retry("repair the cause (see hapair why on " + node_ + ")"), pool_.name()});
+    const std::string again = retry("repair the cause (see hapair why on " + node_ + ")");
+    if (!pool_.stopped())
+      findings_.add("failed-there", node_, {.pool = pool_.name(), .detail = why, .advice = {again}});
   }
 
   void unreachable(const std::string& why) {
-    if (pool_.stopped()) return;
-    findings_.alarm(Effect::endangers,
-                    {"pool", node_, fmt::format("clients may not reach {} on {}: {}", pool_.name(), node_, why),
-                     "repair the client network of " + node_, pool_.name()});
+    if (!pool_.stopped()) findings_.add("client-network", node_, {.pool = pool_.name(), .detail = why});
   }
 
   // This is only a warning for a stopped pool, because operators stop a pool to work on its storage.
   void in_use(const std::string& holder) {
-    Finding finding{"stray", node_,
-                    with_detail(fmt::format("{} is in use on {} without hapair", pool_.name(), node_), holder),
-                    "end that use on " + node_, pool_.name()};
-    pool_.stopped() ? findings_.warn(Effect::none, std::move(finding))
-                    : findings_.alarm(Effect::blocks, std::move(finding));
+    findings_.add(pool_.stopped() ? FindingCode("stopped-in-use") : FindingCode("in-use"), node_,
+                  {.pool = pool_.name(), .detail = holder});
   }
 
   [[nodiscard]] std::string retry(const std::string& before, const ResourceStatus* resource = nullptr) const {
@@ -152,15 +120,15 @@ std::string remedy_of(const ReadinessGap& gap, const std::string& node) {
 }
 
 void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std::vector<ReadinessGap>& gaps,
-                    Findings& details, Findings& extras) {
+                    bool wrong_storage, Findings& details, Findings& extras) {
   const std::string& node = status.node();
   PoolFindings found(status, pool, true, details);
   for (const ReadinessGap& gap : gaps | std::views::take(kMostOfOneKind)) {
     if (gap.blocks) {
-      found.unready(gap.text, remedy_of(gap, node));
+      found.unready(gap.text, remedy_of(gap, node),
+                    wrong_storage ? FindingCode("wrong-storage") : FindingCode("cannot-serve"));
     } else {
-      extras.warn(Effect::endangers, {"readiness", node, fmt::format("{} on {}: {}", pool.name(), node, gap.text),
-                                      remedy_of(gap, node), pool.name()});
+      extras.add("readiness-gap", node, {.pool = pool.name(), .detail = gap.text, .advice = {remedy_of(gap, node)}});
     }
   }
   const bool cause_is_reported =
@@ -172,12 +140,7 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
   } else if (pool.failed_here() && !cause_is_reported) {
     found.failed(with_detail("it failed there recently", failure_cause(pool)));
   }
-  if (pool.giveback_limit_reached()) {
-    extras.warn(
-        Effect::none,
-        {"giveback", node, fmt::format("{} stays on {}: giveback.limit is used up", pool.name(), node),
-         run_on(node, "hapair giveback " + pool.name(), "repair what fails on " + status.partner()), pool.name()});
-  }
+  if (pool.giveback_limit_reached()) extras.add("giveback-limit", node, {.pool = pool.name()});
   if (!pool.network_problem().empty()) found.unreachable(pool.network_problem());
   if (!pool.storage_holder().empty() && pool.state() != PoolState::failed && pool.state() != PoolState::stopping)
     found.in_use(pool.storage_holder());
@@ -196,79 +159,57 @@ void check_own_resources(const StatusReply& status, const PoolStatus& pool, Find
   };
   for (const auto& resource :
        pool.resources() | std::views::filter(&ResourceStatus::stray) | std::views::take(kMostOfOneKind))
-    details.alarm(Effect::endangers,
-                  {"stray", node, fmt::format("{}/{} runs on {} without hapair", pool.name(), resource.name(), node),
-                   "stop it on " + node});
+    details.add("stray-resource", node, {.subject = pool.name() + "/" + resource.name()});
   const ResourceStatus* unprobed = first([](const ResourceStatus& each) {
     return !each.unusable() &&
            (each.last_result() == ActionOutcome::failed || each.last_result() == ActionOutcome::timed_out);
   });
   if (unprobed != nullptr && pool.state() == PoolState::elsewhere) {
-    extras.warn(Effect::endangers,
-                {"probe", node,
-                 fmt::format("the probe of {}/{} fails on {}: {}", pool.name(), unprobed->name(), node,
-                             unprobed->last_reason()),
-                 PoolFindings(status, pool, true, extras).retry("repair the cause", unprobed), pool.name()});
+    const std::string again = PoolFindings(status, pool, true, extras).retry("repair the cause", unprobed);
+    extras.add("probe-fails", node, {pool.name(), unprobed->name(), unprobed->last_reason(), {again}});
   }
   if (pool.state() != PoolState::serving) return;
-  for (const auto& resource : pool.resources() | std::views::filter(is_degraded) | std::views::take(kMostOfOneKind)) {
-    extras.warn(Effect::none, {"resource", node,
-                               fmt::format("{}/{} on {}: {}", pool.name(), resource.name(), node, resource.warning()),
-                               "repair that; the next monitor clears this warning", pool.name()});
-  }
+  for (const auto& resource : pool.resources() | std::views::filter(is_degraded) | std::views::take(kMostOfOneKind))
+    extras.add("resource-degraded", node, {pool.name(), resource.name(), resource.warning()});
   if (const ResourceStatus* slow = first([](const ResourceStatus& each) {
         return each.state() == ResourceState::running && each.last_result() == ActionOutcome::timed_out &&
                !each.unmonitored();
       })) {
-    extras.warn(Effect::none, {kSlowMonitorCheck, node,
-                               fmt::format("the monitor of {}/{} on {} gets no answer: {}", pool.name(), slow->name(),
-                                           node, slow->last_reason()),
-                               "wait for the next monitor; if this lasts, check the pool's disks", pool.name()});
+    extras.add("slow-monitor", node, {pool.name(), slow->name(), slow->last_reason()});
   }
   const auto is_down = [](const ResourceStatus& each) { return each.state() != ResourceState::running; };
   const ResourceStatus* failed = first([&](const ResourceStatus& each) {
     return is_down(each) && (each.restarts() > 0 || each.state() == ResourceState::failed);
   });
-  const ResourceStatus* down = failed != nullptr ? failed : first(is_down);
-  if (down == nullptr) return;
-  Finding finding{"recovery", node,
-                  fmt::format("{} is recovering on {}: {} {}", pool.name(), node, down->name(),
-                              failed != nullptr ? "failed, and is being restarted" : "is " + down->state()),
-                  run_on(node, "hapair why", "wait for the restart; if this lasts"), pool.name()};
-  failed != nullptr ? extras.alarm(Effect::none, std::move(finding)) : extras.warn(Effect::none, std::move(finding));
+  if (failed != nullptr) return extras.add("resource-failed", node, {pool.name(), failed->name()});
+  if (const ResourceStatus* down = first(is_down))
+    extras.add("resource-restarting", node, {pool.name(), down->name(), down->state()});
 }
 
 void check_own_network(const StatusReply& status, const LocalFacts& facts, Findings& extras) {
-  for (const auto& [pool, address, other_host] : facts.taken_addresses) {
-    extras.alarm(Effect::none,
-                 {"address", status.node(),
-                  fmt::format("the address {} of {} is also used by the host {}", address, pool, other_host),
-                  "remove the address from that host; hapair then announces it again", pool});
-  }
+  const std::string& node = status.node();
+  for (const auto& [pool, address, other_host] : facts.taken_addresses)
+    extras.add("address-taken", node, {pool, address, other_host});
   const auto rails = std::ranges::count(facts.lossy_links, true, &LocalFacts::LossyLink::is_rail);
   for (const auto& [title, problem, remedy, is_rail] : facts.lossy_links) {
-    Finding finding{"frames", "", fmt::format("{} {}", title, problem), remedy};
     const bool no_good_rail = is_rail && rails >= status.ccm().rails_size();
-    no_good_rail ? extras.alarm(Effect::endangers, std::move(finding)) : extras.warn(Effect::none, std::move(finding));
+    extras.add(no_good_rail ? FindingCode("rails-drop-frames") : FindingCode("link-drops-frames"), node,
+               {.subject = title, .detail = problem, .advice = {remedy}});
   }
-  const std::string& node = status.node();
-  for (const std::string& trouble : status.mailbox_troubles())
-    extras.warn(Effect::none, {"leases", node, trouble, run_on(node, "hapair mailbox check")});
-  for (const std::string& trouble : status.quorum_troubles())
-    extras.warn(Effect::endangers, {"leases", node, trouble, run_on(node, "corosync-quorumtool")});
+  for (const std::string& trouble : status.mailbox_troubles()) extras.add("mailbox-trouble", node, {.detail = trouble});
+  for (const std::string& trouble : status.quorum_troubles()) extras.add("quorum-trouble", node, {.detail = trouble});
 }
 
 Findings partner_flags(const StatusReply& status, const PartnerView& view) {
-  Findings findings;
+  Findings findings(status);
   const std::string& node = status.partner();
   const std::string details = run_on(node, "hapair health");
   check_faults(status, node, view.faults, {}, findings);
-  if ((view.faults & NodeFaults::kStrayResource) != 0)
-    findings.alarm(Effect::endangers, {"stray", node, node + " runs a resource without hapair", details});
+  if ((view.faults & NodeFaults::kStrayResource) != 0) findings.add("partner-stray", node);
   for (int i = 0; i < status.pools_size(); ++i) {
     const PartnerPool& theirs = view.pools.at(static_cast<std::size_t>(i));
     PoolFindings found(status, status.pools(i), false, findings);
-    if (view.extended && !theirs.digest) found.unready("it is not configured there", apply_right_file());
+    if (!theirs.configured) found.unready("it is not configured there", kApplyRightFile);
     if (theirs.unready) found.unready("a disk or program is missing", details);
     if (theirs.failed_there) found.failed("it failed or cannot run there, or the state disk is unwritable");
     if (theirs.network.value_or(NetworkFaults{}) != NetworkFaults{}) found.unreachable("the client network is down");
@@ -284,41 +225,39 @@ bool explains(const HealthFinding& detail, const HealthFinding& flag) {
 }
 
 void check_partner_node(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
-  const auto add_all = [&findings](const auto& list, const auto& matches) {
-    for (const HealthFinding& each : list | std::views::filter(matches)) findings.add(each);
-    return std::ranges::any_of(list, matches);
+  // The report's findings replace the flag that they explain. One without a code, as from 0.5.0, takes the flag's.
+  const auto add = [&findings](const HealthFinding& flag, const auto& reported, const auto& matches) {
+    for (HealthFinding each : reported | std::views::filter(matches)) {
+      if (each.code().empty()) {
+        each.set_code(flag.code());
+        each.set_passes(flag.passes());
+      }
+      findings.add(each);
+    }
+    if (std::ranges::none_of(reported, matches)) findings.add(flag);
   };
   const Findings flags = partner_flags(status, *facts.partner);
-  for (const HealthFinding& flag : flags.all()) {
-    if (!add_all(facts.partner_report.details(), [&flag](const HealthFinding& each) { return explains(each, flag); }))
-      findings.add(flag);
-  }
-  for (const HealthLevel level : {HealthLevel::critical, HealthLevel::warning}) {
-    const bool critical = level == HealthLevel::critical;
-    if ((facts.partner->faults & (critical ? NodeFaults::kOtherCritical : NodeFaults::kOtherWarning)) == 0 ||
-        add_all(facts.partner_report.extras(), [level](const HealthFinding& each) { return each.level() == level; }))
-      continue;
-    Finding finding{"partner", status.partner(),
-                    status.partner() + (critical ? " reports a problem" : " reports a warning"),
-                    run_on(status.partner(), "hapair health")};
-    // Without its report, the effect is unknown.
-    critical ? findings.alarm(Effect::endangers, std::move(finding))
-             : findings.warn(Effect::endangers, std::move(finding));
-  }
+  for (const HealthFinding& flag : flags.all())
+    add(flag, facts.partner_report.details(), [&flag](const HealthFinding& each) { return explains(each, flag); });
+  Findings others(status);
+  if ((facts.partner->faults & NodeFaults::kOtherCritical) != 0) others.add("other-problem", status.partner());
+  if ((facts.partner->faults & NodeFaults::kOtherWarning) != 0) others.add("other-warning", status.partner());
+  for (const HealthFinding& flag : others.all())
+    add(flag, facts.partner_report.extras(),
+        [&flag](const HealthFinding& each) { return each.level() == flag.level(); });
 }
 
 }  // namespace
 
 NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
-  Findings details;
-  Findings extras;
+  Findings details(status);
+  Findings extras(status);
   const std::string& node = status.node();
   const std::string& refused = status.configuration().refused();
   if (status.configuration().partly_applied() && !refused.empty())
-    extras.warn(Effect::none, {"configuration", node, "the last reload on " + node + " failed; " + refused,
-                               run_on(node, "hapair reload", "repair the cause")});
+    extras.add("reload-failed", node, {.detail = refused});
   FaultDetails faults{.file = facts.file_problem,
-                      .key_replaced = facts.file_problem.ends_with(kKeyReplaced),
+                      .key_replaced = facts.key_replaced,
                       .refused_reload = refused.empty() ? "" : "the last reload was rejected: " + refused,
                       .needs_restart = facts.file_needs_restart,
                       .reloading = status.configuration().reloading(),
@@ -327,43 +266,41 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
   for (const auto& device : status.fence_health()) {
     if (faults.fence.empty() && !device.problem().empty()) faults.fence = device.name() + ": " + device.problem();
   }
-  if (status.state_disk() == "unwritable")
-    details.alarm(Effect::blocks, {"state-disk", node, node + " cannot take over: its state disk is unwritable",
-                                   "repair the disk that holds state_dir on " + node});
+  if (status.state_disk() == "unwritable") details.add("state-disk-unwritable", node);
   check_faults(status, node, facts.faults.node, std::move(faults), details);
   for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
-    check_own_pool(status, pool, i < facts.gaps.size() ? facts.gaps[i] : std::vector<ReadinessGap>(), details, extras);
+    check_own_pool(status, pool, i < facts.gaps.size() ? facts.gaps[i] : std::vector<ReadinessGap>(),
+                   facts.wrong_storage[i], details, extras);
     check_own_resources(status, pool, details, extras);
     ++i;
   }
   for (const auto& [pool, text] : facts.outside_storage | std::views::take(kMostOfOneKind))
-    extras.alarm(Effect::endangers,
-                 {"storage", "", fmt::format("{}: {}", pool, text), run_on(node, "hapair check"), pool});
+    extras.add("outside-storage", node, {.pool = pool, .detail = text});
   for (const std::string& text : facts.config_problems | std::views::take(kMostOfOneKind))
-    extras.alarm(Effect::none, {"configuration", "", "the active configuration has a problem: " + text,
-                                run_on(node, "hapair check")});
+    extras.add("rule-broken", node, {.detail = text});
   check_own_network(status, facts, extras);
   check_own_mailbox(status, facts, extras);
-  const std::string place = "on " + node + ", ";
   for (const auto& [text, remedy] : facts.exposures)
-    extras.warn(Effect::none, {"security", node, place + text, remedy});
+    extras.add("exposed-secret", node, {.detail = text, .advice = {remedy}});
   NodeReport report;
   for (const auto& [space, percent, low] : facts.spaces) {
     *report.add_spaces() = space;
-    if (low)
-      extras.warn(Effect::none,
-                  {"space", node, fmt::format("{} is at least {} % full", space.pool(), percent),
-                   run_on("", "hapair pool grow " + space.pool(), "delete data, or enlarge its disk"), space.pool()});
+    if (low) extras.add("low-space", node, {.pool = space.pool(), .detail = std::to_string(percent)});
   }
   report.mutable_details()->Add(details.all().begin(), details.all().end());
   report.mutable_extras()->Add(extras.all().begin(), extras.all().end());
   return report;
 }
 
-std::uint16_t extra_faults(const NodeReport& report) {
-  std::uint16_t faults = 0;
-  for (const HealthFinding& finding : report.extras())
-    faults |= finding.level() == HealthLevel::critical ? NodeFaults::kOtherCritical : NodeFaults::kOtherWarning;
+NodeFaults extra_faults(const StatusReply& status, const NodeReport& report) {
+  NodeFaults faults;
+  for (const HealthFinding& finding : report.extras()) {
+    faults.node |= finding.level() == HealthLevel::critical ? NodeFaults::kOtherCritical : NodeFaults::kOtherWarning;
+    for (int i = 0; prevented_by(finding).planned_move && i < status.pools_size(); ++i) {
+      if (finding.pool().empty() || finding.pool() == status.pools(i).name())
+        faults.unready |= static_cast<std::uint16_t>(1U << i);
+    }
+  }
   return faults;
 }
 

@@ -7,12 +7,11 @@
 
 namespace hapair::agent {
 
-inline constexpr const char* kSlowMonitorCheck = "monitor";
-
 // This node's findings. The report has no holds.
 control::v1::NodeReport own_report(const control::v1::StatusReply& status, const LocalFacts& facts);
-// The bits of NodeFaults::node that tell the partner of the report's extras.
-std::uint16_t extra_faults(const control::v1::NodeReport& report);
+// What the engine and the partner must know of the report's extras: their levels, and the pools that must not move
+// here.
+NodeFaults extra_faults(const control::v1::StatusReply& status, const control::v1::NodeReport& report);
 
 void check_nodes(const control::v1::StatusReply& status, const HealthFacts& facts, Findings& findings);
 

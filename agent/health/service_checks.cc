@@ -55,11 +55,10 @@ void check_probe(const StatusReply& status, const PoolStatus& pool, Findings& fi
   const auto is_maintenance = [](const auto& each) { return each.what() == Inhibited::maintenance; };
   const bool in_maintenance = pool.maintenance() || std::ranges::any_of(status.inhibitions(), is_maintenance);
   if (!in_maintenance || std::ranges::none_of(pool.resources(), is_stopped))
-    return findings.warn(Effect::none, {"pool", "", name + " is being probed", "wait a moment", name});
-  findings.warn(Effect::none, {"pool", "", name + " is not fully running, and is not started during maintenance",
-                               pool.maintenance() ? run_on("", "hapair pool maintenance " + name + " off")
-                                                  : run_on(status.node(), "hapair maintenance off"),
-                               name});
+    return findings.add("pool-probing", status.node(), {.pool = name});
+  const std::string release = pool.maintenance() ? run_on("", "hapair pool maintenance " + name + " off")
+                                                 : run_on(status.node(), "hapair maintenance off");
+  findings.add("pool-not-running", status.node(), {.pool = name, .advice = {release}});
 }
 
 // A partner that answers cancels the lease, unless it cannot store that.
@@ -68,51 +67,43 @@ bool awaits_lease(const StatusReply& status, const PoolStatus& pool) {
                            (pool.has_lease_over_ns() && pool.lease_over_ns() < status.now_ns()));
 }
 
-std::string failed_stop(const StatusReply& status, const PoolStatus& pool) {
-  if (!pool.storage_holder().empty()) return with_detail(pool.name() + " failed to stop", pool.storage_holder());
-  if (status.state_disk() == "unwritable" && std::ranges::all_of(pool.resources(), is_stopped))
-    return pool.name() + " has stopped, but is not released, because the state disk is unwritable";
-  return with_detail(pool.name() + " failed to stop", failure_cause(pool));
+void check_failed_stop(const StatusReply& status, const PoolStatus& pool, const Advice& advice, Findings& findings) {
+  const std::string& holder = pool.storage_holder();
+  if (holder.empty() && status.state_disk() == "unwritable" && std::ranges::all_of(pool.resources(), is_stopped))
+    return findings.add("release-failed", status.node(), {.pool = pool.name(), .advice = advice});
+  findings.add("stop-failed", status.node(),
+               {.pool = pool.name(), .detail = holder.empty() ? failure_cause(pool) : holder, .advice = advice});
 }
 
-void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const std::string& to_do,
+void check_service(const StatusReply& status, const PoolStatus& pool, const Service& service, const Advice& to_do,
                    Findings& findings) {
   const std::string& name = pool.name();
-  const std::string advice = to_do.empty() ? run_on(status.node(), "hapair why") : to_do;
-  const std::string start = run_on("", "hapair pool start " + name);
+  const std::string& node = status.node();
+  const Advice advice = to_do.text.empty() ? Advice{run_on(node, "hapair why")} : to_do;
   switch (service.state) {
     case ServiceState::serving:
     case ServiceState::recovering:
       return;
     case ServiceState::moving:
-      return findings.warn(
-          Effect::none, {"pool", "", name + (pool.stopped() ? " is stopping" : " is moving"), "wait a moment", name});
+      return findings.add("pool-moving", node, {.pool = name, .detail = pool.stopped() ? "stopping" : "moving"});
     case ServiceState::stopped:
-      return findings.warn(Effect::none, {"pool", "", name + " was stopped by an operator", start, name, true});
+      return findings.add("pool-stopped", node, {.pool = name});
     case ServiceState::failed:
-      if (service.node != status.node())
-        return findings.alarm(Effect::none, {"pool", service.node, name + " failed to stop",
-                                             run_on(service.node, "hapair health"), name});
-      return findings.alarm(Effect::none, {"pool", service.node, failed_stop(status, pool), advice, name});
+      if (service.node == node) return check_failed_stop(status, pool, advice, findings);
+      return findings.add("stop-failed", service.node,
+                          {.pool = name, .advice = {run_on(service.node, "hapair health")}});
     case ServiceState::not_served:
       if (pool.maintenance()) return;
-      return findings.alarm(Effect::none, {"pool", "", name + " is not served: " + pool.reason(), advice, name});
+      return findings.add("pool-not-served", node, {.pool = name, .detail = pool.reason(), .advice = advice});
     case ServiceState::unknown:
-      if (held_by_apply(status) && service.node != status.node())
-        return findings.alarm(Effect::none,
-                              {"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
-                               kFinishApply, name});
-      if (service.node == status.node() && awaits_lease(status, pool))
-        return findings.alarm(Effect::none, {"pool", "", name + " waits for the renewal of its lease", advice, name});
-      if (service.node == status.node()) return check_probe(status, pool, findings);
-      if (pool.stopped())
-        return findings.alarm(
-            Effect::none,
-            {"pool", "", fmt::format("{} is stopped here, but {} may still serve it", name, status.partner()),
-             run_on(status.partner(), "hapair pool stop " + name, "if it is up"), name});
-      return findings.alarm(Effect::none,
-                            {"pool", "", fmt::format("it is unknown whether {} serves {}", status.partner(), name),
-                             to_do.empty() ? run_on(status.partner(), "hapair status", "if it is up") : advice, name});
+      if (service.node == node && awaits_lease(status, pool))
+        return findings.add("pool-awaits-lease", node, {.pool = name, .advice = advice});
+      if (service.node == node) return check_probe(status, pool, findings);
+      if (held_by_apply(status))
+        return findings.add("pool-unknown", node, {.pool = name, .advice = {kFinishApply, true}});
+      if (pool.stopped()) return findings.add("pool-may-run", node, {.pool = name});
+      const Advice ask_partner{run_on(status.partner(), "hapair status", "if it is up")};
+      return findings.add("pool-unknown", node, {.pool = name, .advice = to_do.text.empty() ? ask_partner : to_do});
   }
 }
 
@@ -145,20 +136,13 @@ void check_services(const StatusReply& status, const HealthFacts& facts, Finding
     summary.set_state(std::string(text_of(service.state)));
     if (service.state != ServiceState::serving) summary.clear_clients();
     if (service.state == ServiceState::serving) add_space(facts, service.node == status.node(), summary);
-    check_service(status, pool, service, i < facts.to_do.size() ? facts.to_do[i] : "", findings);
+    check_service(status, pool, service, i < facts.to_do.size() ? facts.to_do[i] : Advice(), findings);
     ++i;
-    if (pool.maintenance() && !pool.stopped())
-      findings.alarm(Effect::blocks, {"policy", "", name + " is in maintenance",
-                                      run_on("", "hapair pool maintenance " + name + " off"), name, true});
-    if (pool.configuration_differs())
-      findings.warn(Effect::none, {"configuration", "",
-                                   name + " is configured differently on the two nodes, so planned moves are blocked",
-                                   apply_right_file(), name});
+    if (pool.maintenance() && !pool.stopped()) findings.add("pool-maintenance", status.node(), {.pool = name});
+    if (pool.configuration_differs()) findings.add("pool-differs", status.node(), {.pool = name});
   }
   if (status.configuration_differs() && std::ranges::none_of(status.pools(), &PoolStatus::configuration_differs))
-    findings.warn(Effect::endangers,
-                  {"configuration", "", "the two nodes' configurations differ, for example in their lists of pools",
-                   apply_right_file()});
+    findings.add("configurations-differ", status.node());
 }
 
 std::string service_sentence(const control::v1::Health& health) {

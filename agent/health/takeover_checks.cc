@@ -21,7 +21,7 @@ struct Taker {
   bool offline = false;
   bool evacuating = false;
   bool manual = false;
-  std::string enable_takeover{};  // the next step if `manual` is set
+  Advice enable_takeover{};  // the next step if `manual` is set
   unsigned faults = 0;
   bool has_devices = false;
   std::vector<std::string> unleased{};  // the other node's pools that it cannot take when a lease expires
@@ -31,22 +31,22 @@ bool has_inhibition(const StatusReply& status, Inhibited what) {
   return std::ranges::any_of(status.inhibitions(), [what](const auto& each) { return each.what() == what; });
 }
 
-std::string end_hold(const std::string& node) { return run_on(node, "hapair enable takeover"); }
-std::string set_automatic(const std::string& node) {
-  return run_on(node, "hapair reload", "set takeover.automatic to true");
+Advice end_hold(const std::string& node) { return {run_on(node, "hapair enable takeover")}; }
+Advice set_automatic(const std::string& node) {
+  return {run_on(node, "hapair reload", "set takeover.automatic to true")};
 }
 
-std::string enable_here(const StatusReply& status, const HealthFacts& facts) {
-  if (held_by_apply(status)) return kFinishApply;
+Advice enable_here(const StatusReply& status, const HealthFacts& facts) {
+  if (held_by_apply(status)) return {kFinishApply, true};
   return facts.automatic_takeover ? end_hold(status.node()) : set_automatic(status.node());
 }
 
 // The partner's heartbeat does not tell a hold from its configuration. Its report lists the holds, if there is one.
-std::string enable_on_partner(const std::string& partner, const HealthFacts& facts) {
+Advice enable_on_partner(const std::string& partner, const HealthFacts& facts) {
   const auto& holds = facts.partner_report.holds();
-  if (std::ranges::count(holds, HoldCause::apply, cause_of<control::v1::Hold>) > 0) return kFinishApply;
+  if (std::ranges::count(holds, HoldCause::apply, cause_of<control::v1::Hold>) > 0) return {kFinishApply, true};
   if (std::ranges::count(holds, "no-takeover", &control::v1::Hold::kind) > 0) return end_hold(partner);
-  return facts.automatic_takeover ? run_on(partner, "hapair health") : set_automatic(partner);
+  return facts.automatic_takeover ? Advice{run_on(partner, "hapair health")} : set_automatic(partner);
 }
 
 Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
@@ -64,55 +64,49 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
 
 Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
   const PartnerView& view = *facts.partner;
-  // The first release of hapair does not publish whether it has fence devices, so assume that it does.
   Taker taker{.name = status.partner(),
               .offline = view.node_state == NodeState::offline,
               .evacuating = view.evacuating,
               .manual = view.no_takeover,
               .enable_takeover = enable_on_partner(status.partner(), facts),
               .faults = view.faults,
-              .has_devices = view.fences_on_request || !view.extended};
-  for (std::size_t i = 0; const PoolStatus& pool : status.pools()) {
-    if (!view.pools.at(i++).armed && !view.lease.armed && pool.state() == PoolState::serving)
-      taker.unleased.push_back(pool.name());
+              .has_devices = view.fences_on_request};
+  for (const PoolStatus& pool : status.pools()) {
+    if (!view.lease.armed && pool.state() == PoolState::serving) taker.unleased.push_back(pool.name());
   }
   return taker;
 }
 
 void check_policy(const StatusReply& status, const Taker& taker, Findings& findings) {
   const std::string& node = taker.name;
-  const auto block = [&](const std::string& why, std::string next_step, bool planned) {
-    findings.alarm(Effect::blocks,
-                   {"policy", node, node + " does not take over: " + why, std::move(next_step), "", planned});
-  };
-  if (taker.offline) {
-    const bool own = node == status.node();
-    block(own ? "it is offline: " + status.reason() : "it is offline",
-          own ? status.to_do() : run_on(node, "hapair health"), false);
+  if (taker.offline && node == status.node()) {
+    findings.add("node-offline", node, {.detail = status.reason(), .advice = {status.to_do()}});
+  } else if (taker.offline) {
+    findings.add("node-offline", node, {.advice = {run_on(node, "hapair health")}});
   } else if (taker.evacuating) {
-    block("it is about to be reset", run_on(node, "hapair why"), false);
+    findings.add("node-evacuating", node);
   } else if (std::ranges::count(status.standby(), node) > 0) {
-    block("it is in standby", run_on("", "hapair standby off " + node), true);
+    findings.add("node-standby", node);
   }
-  if (!taker.manual || status.arbiter() == ArbiterKind::pacemaker) return;
-  block("automatic takeover is disabled", taker.enable_takeover, true);
+  if (taker.manual && status.arbiter() != ArbiterKind::pacemaker)
+    findings.add("takeover-disabled", node, {.advice = taker.enable_takeover});
 }
 
 // Both are empty if the node can fence.
 struct FenceGap {
   std::string reason;
-  std::string repair;
+  Advice repair;
 };
 
 FenceGap fence_gap(const StatusReply& status, const Taker& taker) {
   const std::string& node = taker.name;
   if (!taker.has_devices)
-    return {"it has no fence device", run_on(node, "hapair reload", "add a device to fencing.devices")};
+    return {"it has no fence device", {run_on(node, "hapair reload", "add a device to fencing.devices")}};
   if ((taker.faults & NodeFaults::kFenceLimit) != 0)
     return {"it has reached fencing.limit",
-            run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence")};
+            {run_on(node, "hapair why", "wait until the limit's window has passed; to see the last fence"), true}};
   if ((taker.faults & NodeFaults::kCannotFence) != 0)
-    return {"none of its fence devices can stop a dead node", repair_fence_device(status, node)};
+    return {"none of its fence devices can stop a dead node", {repair_fence_device(status, node)}};
   return {};
 }
 
@@ -121,25 +115,14 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
   const auto [no_fence, repair] = fence_gap(status, taker);
   const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
   if (!mailbox && status.arbiter() != ArbiterKind::corosync) {
-    if (!no_fence.empty())
-      findings.alarm(Effect::blocks, {"fencing", node, node + " cannot take over: " + no_fence, repair});
+    if (!no_fence.empty()) findings.add("cannot-fence", node, {.detail = no_fence, .advice = repair});
     return;
   }
   // The owner offers a lease, so the cause is usually on its side.
-  const std::string inspect =
-      run_on(node == status.node() ? status.partner() : status.node(),
-             mailbox ? "hapair mailbox check" : "corosync-quorumtool", "wait a moment; if this lasts");
+  const Advice inspect{mailbox ? "hapair mailbox check" : "corosync-quorumtool"};
   for (const std::string& pool : taker.unleased) {
-    if (no_fence.empty()) {
-      findings.warn(Effect::none,
-                    {"leases", node, fmt::format("{} has no lease, so {} can take it over only by fencing", pool, node),
-                     inspect, pool});
-    } else {
-      findings.alarm(
-          Effect::blocks,
-          {"leases", node, fmt::format("{} cannot take {} over: the pool has no lease, and {}", node, pool, no_fence),
-           inspect, pool});
-    }
+    findings.add(no_fence.empty() ? FindingCode("no-lease") : FindingCode("no-lease-no-fence"), node,
+                 {.pool = pool, .detail = no_fence, .advice = inspect});
   }
 }
 
@@ -150,19 +133,12 @@ void check_own_mailbox(const StatusReply& status, const LocalFacts& facts, Findi
   const std::string& node = status.node();
   const FenceGap gap =
       fence_gap(status, {.name = node, .faults = facts.faults.node, .has_devices = !status.fence_devices().empty()});
-  if (gap.reason.empty()) return;
-  findings.alarm(Effect::blocks,
-                 {"leases", node, node + " cannot take over: too few of its mailbox disks work, and " + gap.reason,
-                  run_on(node, "hapair mailbox check")});
+  if (!gap.reason.empty()) findings.add("too-few-mailbox-disks", node, {.detail = gap.reason});
 }
 
 void check_takeovers(const StatusReply& status, const HealthFacts& facts, Findings& findings) {
-  for (const auto& [what, node] : {std::pair(Inhibited::maintenance, status.node()),
-                                   std::pair(Inhibited::partner_maintenance, status.partner())}) {
-    if (has_inhibition(status, what))
-      findings.alarm(Effect::blocks,
-                     {"policy", "", node + " is in maintenance", run_on(node, "hapair maintenance off"), "", true});
-  }
+  if (has_inhibition(status, Inhibited::maintenance)) findings.add("node-maintenance", status.node());
+  if (has_inhibition(status, Inhibited::partner_maintenance)) findings.add("node-maintenance", status.partner());
   std::vector<Taker> takers{own_taker(status, facts)};
   if (partner_reports(status, facts)) takers.push_back(partner_taker(status, facts));
   for (const Taker& taker : takers) {

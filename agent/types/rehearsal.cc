@@ -38,7 +38,7 @@ bool Rehearsal::differs(const std::string& key, const std::string& own) const {
   return !own.empty() && !owners(key).empty() && owners(key) != printable_line(own);
 }
 
-// An agent of an earlier release does not have this action. The caller's timeout ends one that hangs.
+// Not every agent has this action. The caller's timeout ends one that hangs.
 std::string Rehearsal::run_agent(const ResourceConfig& resource, ParameterList more) {
   constexpr int kUnimplemented = 3;
   constexpr std::string_view kMark = "ocf-exit-reason:";

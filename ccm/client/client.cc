@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "ccm/base/descriptor_packet.h"
+#include "ccm/base/oldest_partner.h"
 #include "ccm/base/unix_socket.h"
 #include "ccm/client/not_inherited.h"
 #include "ccm/client/port_state.h"
@@ -28,8 +29,6 @@ namespace {
 
 ClientError broken(const std::string& text) { return {ClientError::Kind::broken, ClientRefusal::none, text}; }
 ClientError refused(const std::string& text) { return {ClientError::Kind::refused, ClientRefusal::none, text}; }
-
-ClientError too_old() { return refused("this needs ccmd 0.5.0 or later; after an upgrade, restart ccmd"); }
 
 std::expected<Fd, ClientError> connect_socket(const std::string& path) {
   if (path.size() > kMaxSocketPath) return std::unexpected(broken(path + ": the socket path is too long"));
@@ -180,7 +179,6 @@ struct Client::State {
   std::uint64_t beat = 0;
   std::uint64_t poison_asked = 0;
   std::string ccm_version;
-  bool extended = false;  // see kWelcomeExtended
   std::string name;
   std::string run_dir;
 
@@ -214,10 +212,12 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
     return std::unexpected(
         broken("ccmd uses a different protocol version; restart ccmd and this program after an upgrade"));
   }
+  if ((answer->packet.flags & kWelcomeExtended) == 0)
+    return std::unexpected(
+        refused("this needs ccmd " + std::string(kOldestPartner) + " or later; after an upgrade, restart ccmd"));
   auto ring = map_checked(answer->fds[0], sizeof(ObservationRing), false);
   if (!ring) return std::unexpected(ring.error());
   auto block = map_checked(answer->fds[1], sizeof(ClientBlock), true);
-  if (!block) block = map_checked(answer->fds[1], offsetof(ClientBlock, extension), true);  // an older ccmd
   if (!block) return std::unexpected(block.error());
 
   auto state = std::make_unique<State>();
@@ -228,7 +228,6 @@ std::expected<Client, ClientError> Client::connect(const std::string& socket_pat
   state->incarnation = Incarnation(answer->packet.incarnation);
   state->life = answer->packet.life;
   state->ccm_version = name_in(answer->packet.name);
-  state->extended = (answer->packet.flags & kWelcomeExtended) != 0;
   state->name = name;
   std::error_code ignored;
   state->run_dir = std::filesystem::absolute(socket_path, ignored).parent_path();
@@ -299,18 +298,15 @@ std::optional<WatchdogStanding> Client::watchdog() const {
                           .bound = reset_bound_of(timeout)};
 }
 
-bool Client::carries_extension() const { return state_->block_memory.bytes().size() >= sizeof(ClientBlock); }
-
 void Client::publish(const AgentBlockLayout& agent) { publish(agent, {}); }
 
 void Client::publish(const AgentBlockLayout& agent, const AgentExtensionLayout& extension) {
   ClientBlock& block = state_->block();
-  if (!carries_extension()) return sequence_write(block.agent_sequence, block.agent, agent);
   sequence_write(block.agent_sequence, agent_status(block), {agent, extension});
 }
 
 void Client::publish(const AgentViewLayout& view) {
-  if (carries_extension()) sequence_write(state_->block().view_sequence, state_->block().view, view);
+  sequence_write(state_->block().view_sequence, state_->block().view, view);
 }
 
 std::uint64_t Client::ask_for_poison(bool resets) {
@@ -357,7 +353,6 @@ void Client::set_refused_config(bool refused) {
 const std::string& Client::ccm_version() const { return state_->ccm_version; }
 
 std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& request, Duration patience) {
-  if (!state_->extended && !std::ranges::all_of(request.files, &std::string::empty)) return std::unexpected(too_old());
   PendingFiles files;
   const auto opened = open_files(request, files.kept,
                                  {.path = {},
@@ -402,7 +397,6 @@ std::expected<Ports, ClientError> Client::request_ports(const PortsRequest& requ
 }
 
 std::expected<PairWatch, ClientError> Client::watch_pair(Duration patience) {
-  if (!state_->extended) return std::unexpected(too_old());
   ClientPacket packet = packet_of(ClientMessage::watch);
   if (auto sent = send(state_->socket.get(), packet); !sent) return std::unexpected(sent.error());
   auto answer = receive_or_hang_up(state_->socket.get(), patience);

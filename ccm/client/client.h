@@ -74,8 +74,6 @@ class Client {
   void publish(const AgentBlockLayout& agent, const AgentExtensionLayout& extension);
   // For hapaird: what watchers see.
   void publish(const AgentViewLayout& view);
-  // False for a ccmd before 0.5.0, which publishes only the block.
-  [[nodiscard]] bool carries_extension() const;
 
   // Sets a deadline after which the watchdog is no longer fed, so that the node resets. Use it when the partner takes
   // over at that time and this client cannot guarantee to stop by then. The deadline holds until the next call, even if
@@ -106,7 +104,6 @@ class Client {
   std::expected<void, ClientError> reload_keys(Duration patience);
   // For hapaird: tells the partner that the configuration file was refused.
   void set_refused_config(bool refused);
-  // Empty if ccmd is version 0.1.0, which reports no version.
   [[nodiscard]] const std::string& ccm_version() const;
   // Requests this client's ports, once per registration. Blocks for at most `patience`. A refusal states the limits.
   std::expected<Ports, ClientError> request_ports(const PortsRequest& request, Duration patience);

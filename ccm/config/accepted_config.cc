@@ -10,20 +10,17 @@
 #include "ccm/base/fd.h"
 #include "ccm/base/replace_file.h"
 #include "ccm/config/document.h"
+#include "ccm/config/json_tokens.h"
 #include "ccm/config/pair_config.h"
 
 namespace hapair::ccm {
 
 std::string run_dir_named_in(const std::string& config_file) {
-  constexpr std::string_view kKey = "\"run_dir\"";
   const std::string text = read_file(config_file, kMaxConfigBytes).value_or("");
-  for (std::size_t at = text.find(kKey); at != std::string::npos; at = text.find(kKey, at + 1)) {
-    const std::size_t line = text.rfind('\n', at) + 1;
-    const std::string_view start = std::string_view(text).substr(text.find_first_not_of(" \t", line));
-    if (start.starts_with("//") || start.starts_with('#')) continue;
-    const std::size_t quote = text.find_first_not_of(" \t\r\n:", at + kKey.size());
-    if (quote == std::string::npos || text[quote] != '"') continue;
-    return text.substr(quote + 1, text.find('"', quote + 1) - quote - 1);
+  for (Token key = next_token(text, 0); !key.text.empty(); key = next_token(text, key.end())) {
+    if (key.text != R"("run_dir")") continue;
+    const Token next = next_token(text, key.end());
+    if (const auto folder = (next.is_one_of(":") ? next_token(text, next.end()) : next).string_value()) return *folder;
   }
   return std::string(definition_of("run_dir").text);
 }

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <utility>
 
+#include "ccm/config/json_tokens.h"
+
 namespace hapair::ccm {
 namespace {
 
@@ -17,16 +19,6 @@ bool is_wide(std::string_view text) {
 
 }  // namespace
 
-std::size_t end_of_text(std::string_view text, std::size_t at) {
-  const std::string_view rest = text.substr(at);
-  if (rest.starts_with('#') || rest.starts_with("//"))
-    return std::min(text.find_first_of(kCommentEnds, at), text.size());
-  if (rest.starts_with("/*")) return std::min(text.find("*/", at + 2), text.size() - 2) + 2;
-  if (!rest.starts_with('"')) return at;
-  for (++at; at < text.size() && text[at] != '"'; ++at) at += text[at] == '\\' ? 1U : 0U;
-  return std::min(at + 1, text.size());
-}
-
 std::expected<std::string, TextProblem> plain_json(std::string text) {
   if (is_wide(text)) {
     return std::unexpected(TextProblem{
@@ -35,10 +27,14 @@ std::expected<std::string, TextProblem> plain_json(std::string text) {
   int depth = 0;
   std::size_t comma = kNowhere;  // a comma after a value, followed only by blanks and comments
   bool after_value = false;
-  for (std::size_t at = 0; at < text.size();) {
+  for (Token token = next_token_or_comment(text, 0); !token.text.empty();
+       token = next_token_or_comment(text, token.end())) {
+    const std::size_t at = token.begin;
     const char c = text[at];
-    const std::size_t end = std::max(end_of_text(text, at), at + 1);
-    if (c == '#') text.replace(at, end - at, end - at, ' ');
+    if (token.is_comment()) {
+      if (c == '#') std::fill_n(&text[at], token.text.size(), ' ');
+      continue;
+    }
     if (c == '\0') return std::unexpected(TextProblem{at, "found a zero byte; the file may be damaged"});
     if ((c == '{' || c == '[') && ++depth > kMaxNesting) {
       return std::unexpected(TextProblem{at, "objects and lists are nested more than " + std::to_string(kMaxNesting) +
@@ -48,11 +44,8 @@ std::expected<std::string, TextProblem> plain_json(std::string text) {
       --depth;
       if (comma != kNowhere) text[comma] = ' ';
     }
-    if (!std::string_view(" \t\r\n#/").contains(c)) {
-      comma = c == ',' && after_value ? at : kNowhere;
-      after_value = !std::string_view("{[,:").contains(c);
-    }
-    at = end;
+    comma = c == ',' && after_value ? at : kNowhere;
+    after_value = !token.is_one_of("{[,:");
   }
   return text;
 }

@@ -10,16 +10,11 @@
 namespace hapair::ccm {
 
 inline constexpr int kMaxNesting = 64;
-// What ends a line comment for the JSON parser.
-inline constexpr std::string_view kCommentEnds{"\n\r\0", 3};
 
 struct TextProblem {
   std::size_t at = 0;  // a byte offset
   std::string sentence;
 };
-
-// The offset after the string or comment that begins at `at`; `at` itself if none does.
-std::size_t end_of_text(std::string_view text, std::size_t at);
 
 // Blanks out # comments and trailing commas. Syntax errors are left to the parser.
 std::expected<std::string, TextProblem> plain_json(std::string text);

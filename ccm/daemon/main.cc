@@ -52,17 +52,6 @@ namespace {
 // No other file names this path, because a write to it resets the whole machine.
 constexpr const char* kSysrqTrigger = "/proc/sysrq-trigger";
 
-// Up to 0.3.0, any account could open the lock, and so hold it. Such a file is removed unless a ccmd has it.
-void remove_open_lock(const std::string& path) {
-  const Fd old(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat info{};
-  if (!old.valid() || ::fstat(old.get(), &info) != 0 || (info.st_mode & (S_IRWXG | S_IRWXO)) == 0) return;
-  const std::string process = "/proc/" + std::to_string(std::atoi(read_file(path, 32).value_or("").c_str()));
-  const bool runs =
-      ::stat(process.c_str(), &info) == 0 && info.st_uid == ::geteuid() && read_file(process + "/comm", 32) == "ccmd\n";
-  if (!runs || ::flock(old.get(), LOCK_EX | LOCK_NB) == 0) ::unlink(path.c_str());
-}
-
 // The lock is held until the process ends. The error is an exit status.
 std::expected<Fd, int> take_lock(const PairConfig& config) {
   if (::mkdir(config.run_dir.c_str(), 0755) != 0 && errno != EEXIST) {
@@ -70,13 +59,6 @@ std::expected<Fd, int> take_lock(const PairConfig& config) {
     return std::unexpected(1);
   }
   const std::string path = config.run_dir + "/ccmd.lock";
-  // Of two that start at once, one must not remove the other's new lock.
-  const auto starting = lock_file(config.run_dir + "/ccmd.start", std::chrono::seconds(5), "another ccmd is starting");
-  if (!starting) {
-    std::fprintf(stderr, "<3>ccmd: %s\n", starting.error().c_str());
-    return std::unexpected(1);
-  }
-  remove_open_lock(path);
   Fd lock(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!lock.valid()) {
     std::fprintf(stderr, "<3>ccmd: %s: %s\n", path.c_str(), std::strerror(errno));

@@ -6,9 +6,6 @@
 
 namespace hapair {
 
-// The first release has no build ID, and its ccmd reports no version to clients.
-inline constexpr const char* kFirstRelease = "0.1.0";
-
 const char* version();   // "0.2.0"
 const char* build_id();  // the commit, or "src" and a hash of uncommitted sources
 // "0.2.0+562d56d1a2b3". It fits a 24-byte wire field.

@@ -115,7 +115,7 @@ static_assert(offsetof(AgentBlockLayout, lease_over_ms) == 48);
 static_assert(offsetof(AgentBlockLayout, pools) == 64);
 
 // More of hapaird's status, always from the same publication as its block. agent/core defines and versions the content.
-// All zero if hapaird or its ccmd is older than 0.5.0.
+// All zero from a partner before 0.5.0, which is then refused.
 struct AgentExtensionLayout {
   std::array<std::uint64_t, 128> words;
   bool operator==(const AgentExtensionLayout&) const = default;

@@ -9,50 +9,30 @@ tests:
       - {series: 'hapair_fence_device_healthy{pair="tank", node="alpha", device="power"}', values: '1x90'}
       - {series: 'hapair_takeover_possible{pair="tank", node="alpha", taker="beta"}', values: '1x90'}
       - {series: 'hapair_up{instance="alpha:9100"}', values: '1x90'}
-      - {series: 'hapair_ccm_up{pair="tank", node="alpha", instance="alpha:9100"}', values: '1x90'}
       - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '1x90'}
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="connected"}', values: '1x90'}
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="one-way"}', values: '0x90'}
-      - {series: 'hapair_network_state{pair="tank", node="alpha", instance="alpha:9100", network="mgmt", state="beats"}', values: '1x90'}
-      - {series: 'hapair_mailbox_state{pair="tank", node="alpha", instance="alpha:9100", disk="shared", state="beats"}', values: '1x90'}
-      - {series: 'hapair_watchdog_state{pair="tank", node="alpha", instance="alpha:9100", state="armed"}', values: '1x90'}
       - {series: 'hapair_fences_total{pair="tank", node="alpha", instance="alpha:9100", device="ipmi", result="failed"}', values: '0x90'}
       - {series: 'hapair_refusals_total{pair="tank", node="alpha", instance="alpha:9100", reason="fence-limit"}', values: '0x90'}
-      - {series: 'hapair_arbiter_troubles{pair="tank", node="alpha", instance="alpha:9100"}', values: '0x90'}
       - {series: 'hapair_operator_needed{pair="tank", node="alpha", instance="alpha:9100"}', values: '0x90'}
-      - {series: 'hapair_configuration_differs{pair="tank", node="alpha", instance="alpha:9100"}', values: '0x90'}
       - {series: 'hapair_node_strain{pair="tank", node="alpha", instance="alpha:9100", cause="none"}', values: '1x90'}
       - {series: 'hapair_node_strain{pair="tank", node="alpha", instance="alpha:9100", cause="io"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a", state="serving"}', values: '1x90'}
       - {series: 'hapair_pool_state{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a", state="failed"}', values: '0x90'}
-      - {series: 'hapair_pool_failed_here{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a"}', values: '0x90'}
       - {series: 'hapair_pool_away_from_home{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="alpha", instance="alpha:9100", pool="pool-b", state="serving"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="alpha", instance="alpha:9100", pool="pool-b", state="failed"}', values: '0x90'}
-      - {series: 'hapair_pool_failed_here{pair="tank", node="alpha", instance="alpha:9100", pool="pool-b"}', values: '0x90'}
       - {series: 'hapair_pool_away_from_home{pair="tank", node="alpha", instance="alpha:9100", pool="pool-b"}', values: '0x90'}
       - {series: 'hapair_up{instance="beta:9100"}', values: '1x90'}
-      - {series: 'hapair_ccm_up{pair="tank", node="beta", instance="beta:9100"}', values: '1x90'}
       - {series: 'hapair_partner_verdict{pair="tank", node="beta", instance="beta:9100", verdict="alive"}', values: '1x90'}
-      - {series: 'hapair_rail_state{pair="tank", node="beta", instance="beta:9100", rail="ib0", state="connected"}', values: '1x90'}
-      - {series: 'hapair_rail_state{pair="tank", node="beta", instance="beta:9100", rail="ib0", state="one-way"}', values: '0x90'}
-      - {series: 'hapair_network_state{pair="tank", node="beta", instance="beta:9100", network="mgmt", state="beats"}', values: '1x90'}
-      - {series: 'hapair_mailbox_state{pair="tank", node="beta", instance="beta:9100", disk="shared", state="beats"}', values: '1x90'}
-      - {series: 'hapair_watchdog_state{pair="tank", node="beta", instance="beta:9100", state="armed"}', values: '1x90'}
       - {series: 'hapair_fences_total{pair="tank", node="beta", instance="beta:9100", device="ipmi", result="failed"}', values: '0x90'}
       - {series: 'hapair_refusals_total{pair="tank", node="beta", instance="beta:9100", reason="fence-limit"}', values: '0x90'}
-      - {series: 'hapair_arbiter_troubles{pair="tank", node="beta", instance="beta:9100"}', values: '0x90'}
       - {series: 'hapair_operator_needed{pair="tank", node="beta", instance="beta:9100"}', values: '0x90'}
-      - {series: 'hapair_configuration_differs{pair="tank", node="beta", instance="beta:9100"}', values: '0x90'}
       - {series: 'hapair_node_strain{pair="tank", node="beta", instance="beta:9100", cause="none"}', values: '1x90'}
       - {series: 'hapair_node_strain{pair="tank", node="beta", instance="beta:9100", cause="io"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="beta", instance="beta:9100", pool="pool-a", state="serving"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="beta", instance="beta:9100", pool="pool-a", state="failed"}', values: '0x90'}
-      - {series: 'hapair_pool_failed_here{pair="tank", node="beta", instance="beta:9100", pool="pool-a"}', values: '0x90'}
       - {series: 'hapair_pool_away_from_home{pair="tank", node="beta", instance="beta:9100", pool="pool-a"}', values: '0x90'}
       - {series: 'hapair_pool_state{pair="tank", node="beta", instance="beta:9100", pool="pool-b", state="serving"}', values: '1x90'}
       - {series: 'hapair_pool_state{pair="tank", node="beta", instance="beta:9100", pool="pool-b", state="failed"}', values: '0x90'}
-      - {series: 'hapair_pool_failed_here{pair="tank", node="beta", instance="beta:9100", pool="pool-b"}', values: '0x90'}
       - {series: 'hapair_pool_away_from_home{pair="tank", node="beta", instance="beta:9100", pool="pool-b"}', values: '0x90'}
     alert_rule_test:
       - {alertname: HapairAgentDown, eval_time: 90m}
@@ -79,6 +59,8 @@ tests:
       - {alertname: HapairNodeStraining, eval_time: 90m}
       - {alertname: HapairConfigurationDiffers, eval_time: 90m}
       - {alertname: HapairOperatorNeeded, eval_time: 90m}
+      - {alertname: HapairCriticalFinding, eval_time: 90m}
+      - {alertname: HapairFinding, eval_time: 90m}
 
   - name: 'hapaird does not answer, and what writes its metrics says so.'
     interval: 1m
@@ -114,23 +96,6 @@ tests:
                 The metrics are no longer updated, so a failure would go unnoticed. Check systemctl list-timers there, and run: hapair
                 metrics
 
-  - name: 'ccmd is gone.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_ccm_up{pair="tank", node="alpha", instance="alpha:9100"}', values: '0x10'}
-    alert_rule_test:
-      - {alertname: HapairCcmDown, eval_time: 0m}
-      - alertname: HapairCcmDown
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100"}
-            exp_annotations:
-              summary: >-
-                ccmd is not running on alpha
-              description: >-
-                alpha cannot observe its partner or take over, and is fenced after takeover.ccm_silent_ms. Run there: systemctl status ccmd;
-                hapair status
-
   - name: 'Neither node serves a pool; while one does, all is well.'
     interval: 1m
     input_series:
@@ -148,24 +113,6 @@ tests:
               description: >-
                 No responding hapaird of tank reports serving pool-a. It may still be running on a node whose hapaird is down. Run on both
                 nodes: hapair status; hapair why
-
-  - name: 'A resource does not start here, and the partner serves the pool.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_pool_state{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a", state="failed"}', values: '0x10'}
-      - {series: 'hapair_pool_failed_here{pair="tank", node="alpha", instance="alpha:9100", pool="pool-a"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairPoolFailed, eval_time: 0m}
-      - alertname: HapairPoolFailed
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", pool: pool-a}
-            exp_annotations:
-              summary: >-
-                pool-a failed on alpha
-              description: >-
-                A resource of pool-a failed to start, stop or stay up on alpha. It is retried automatically. Run there: hapair status;
-                hapair why. To retry at once, run: hapair takeover pool-a
 
   - name: 'A pool was taken over from a partner that was down: told for a quarter of an hour, also after a restart of hapaird.'
     interval: 1m
@@ -199,138 +146,6 @@ tests:
               description: >-
                 The pool has not been given back for an hour. Its home node is unhealthy, a veto blocks the move, or automatic giveback is
                 off. Run: hapair status. To move it, run: hapair giveback pool-b
-
-  - name: 'The partner is not alive.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '0x10'}
-    alert_rule_test:
-      - {alertname: HapairPartnerNotProtected, eval_time: 4m}
-      - alertname: HapairPartnerNotProtected
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100", verdict: alive}
-            exp_annotations:
-              summary: >-
-                alpha has no healthy partner
-              description: >-
-                alpha has not seen its partner healthy for five minutes, so another failure could leave pools unserved. Run: hapair status;
-                hapair rails
-
-  - name: 'A rail is cut while the partner is seen over another.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="connected"}', values: '0x10'}
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="one-way"}', values: '0x10'}
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '1x10'}
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="interconnect-lost"}', values: '0x10'}
-    alert_rule_test:
-      - {alertname: HapairRailLost, eval_time: 0m}
-      - alertname: HapairRailLost
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", rail: ib0}
-            exp_annotations:
-              summary: >-
-                rail ib0 of alpha is down
-              description: >-
-                The partner is running, but cannot be reached over ib0. Check the cable, port, switch and configuration. For the last error,
-                run: hapair rails
-
-  - name: 'The partner is dead: its rails are no news.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="connected"}', values: '0x10'}
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '0x10'}
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="unreachable"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairRailLost, eval_time: 5m}
-
-  - name: 'A firewall lets one node connect.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_rail_state{pair="tank", node="alpha", instance="alpha:9100", rail="ib0", state="one-way"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairRailOneWay, eval_time: 0m}
-      - alertname: HapairRailOneWay
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", rail: ib0, state: one-way}
-            exp_annotations:
-              summary: >-
-                rail ib0 of alpha works one way only
-              description: >-
-                The partner's heartbeats arrive, but this node cannot reach the partner. The usual cause is a firewall. Run on both nodes:
-                hapair rails
-
-  - name: 'Beats go one way only over a network.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_network_state{pair="tank", node="alpha", instance="alpha:9100", network="mgmt", state="one-way"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairRailOneWay, eval_time: 0m}
-      - alertname: HapairRailOneWay
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", network: mgmt, state: one-way}
-            exp_annotations:
-              summary: >-
-                network mgmt of alpha works one way only
-              description: >-
-                The partner's heartbeats arrive, but this node cannot reach the partner. The usual cause is a firewall. Run on both nodes:
-                hapair rails
-
-  - name: 'A network is silent while the partner lives.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_network_state{pair="tank", node="alpha", instance="alpha:9100", network="mgmt", state="silent"}', values: '1x10'}
-      - {series: 'hapair_partner_verdict{pair="tank", node="alpha", instance="alpha:9100", verdict="alive"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairNetworkLost, eval_time: 0m}
-      - alertname: HapairNetworkLost
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", network: mgmt, state: silent}
-            exp_annotations:
-              summary: >-
-                heartbeat network mgmt of alpha is down
-              description: >-
-                The partner is running, but this network carries no heartbeats (silent). Without it, a failure of the rails looks like a
-                node failure. Run: hapair rails
-
-  - name: 'A mailbox disk takes no writes.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_mailbox_state{pair="tank", node="alpha", instance="alpha:9100", disk="shared", state="unsent"}', values: '1x10'}
-    alert_rule_test:
-      - {alertname: HapairMailboxDiskLost, eval_time: 0m}
-      - alertname: HapairMailboxDiskLost
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", disk: shared, state: unsent}
-            exp_annotations:
-              summary: >-
-                mailbox disk shared of alpha carries no heartbeats
-              description: >-
-                The disk does not respond, belongs to another pair, or cannot be reached by the partner (unsent). Run on both nodes: hapair
-                mailbox check
-
-  - name: 'Most of the mailbox disks are lost.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_arbiter_troubles{pair="tank", node="alpha", instance="alpha:9100"}', values: '2x10'}
-    alert_rule_test:
-      - {alertname: HapairNoLeases, eval_time: 4m}
-      - alertname: HapairNoLeases
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: critical, pair: tank, node: alpha, instance: "alpha:9100"}
-            exp_annotations:
-              summary: >-
-                leases are unavailable on alpha
-              description: >-
-                Too many mailbox disks or Corosync votes are missing, so a takeover needs fencing or an operator. Run: hapair status; hapair
-                check
 
   - name: 'A fence device fails: the first time is told, for nothing had happened before.'
     interval: 1m
@@ -367,23 +182,6 @@ tests:
               description: >-
                 fencing.limit was reached, so the partner's pools are not taken over. Find out why the partner keeps failing: hapair why;
                 hapair rails. Then run there: hapair takeover
-
-  - name: 'The watchdog is held by another program.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_watchdog_state{pair="tank", node="alpha", instance="alpha:9100", state="armed"}', values: '0x10'}
-    alert_rule_test:
-      - {alertname: HapairWatchdogUnprotected, eval_time: 0m}
-      - alertname: HapairWatchdogUnprotected
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100", state: armed}
-            exp_annotations:
-              summary: >-
-                alpha is not protected by its watchdog
-              description: >-
-                The watchdog is missing, held by another program or unsuitable. A hang would not reset the node, and leases are unavailable.
-                Run: hapair status
 
   - name: 'Maintenance without an end, for more than four hours.'
     interval: 1m
@@ -426,22 +224,6 @@ tests:
               description: >-
                 For most of the last ten minutes it was suspended or short of CPU, memory or disk bandwidth. Its heartbeat timeouts are
                 extended, so it detects failures later. Run: hapair status -v
-
-  - name: 'The files of the two nodes differ.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_configuration_differs{pair="tank", node="alpha", instance="alpha:9100"}', values: '1x20'}
-    alert_rule_test:
-      - {alertname: HapairConfigurationDiffers, eval_time: 14m}
-      - alertname: HapairConfigurationDiffers
-        eval_time: 16m
-        exp_alerts:
-          - exp_labels: {severity: warning, pair: tank, node: alpha, instance: "alpha:9100"}
-            exp_annotations:
-              summary: >-
-                the configurations of tank differ
-              description: >-
-                alpha and its partner have different pools, arbiters or limits. Compare the two files, and run on both nodes: hapair check
 
   - name: 'Something waits for an operator.'
     interval: 1m
@@ -508,20 +290,6 @@ tests:
               summary: a hold has restricted failover in tank for four hours
               description: 'To see who set it and how to end it, run: hapair status'
 
-  - name: 'A restart that takes more than a minute is an outage.'
-    interval: 1m
-    input_series:
-      - {series: 'hapair_pool_service_state{pair="tank", node="alpha", pool="pool-a", state="recovering"}', values: '0 1x10'}
-    alert_rule_test:
-      - {alertname: HapairPoolRecovering, eval_time: 1m}
-      - alertname: HapairPoolRecovering
-        eval_time: 3m
-        exp_alerts:
-          - exp_labels: {severity: critical, pair: tank, pool: pool-a}
-            exp_annotations:
-              summary: pool-a of tank has been recovering for a minute
-              description: 'A resource is being restarted, and clients wait for it. Run: hapair pool status pool-a'
-
   - name: 'A pool that an operator stopped is no outage.'
     interval: 1m
     input_series:
@@ -529,3 +297,212 @@ tests:
       - {series: 'hapair_pool_stopped{pair="tank", node="alpha", pool="pool-a"}', values: '1x10'}
     alert_rule_test:
       - {alertname: HapairPoolNotServed, eval_time: 9m}
+
+  - name: 'The finding ccmd-down raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="ccmd-down", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairCcmDown, eval_time: 0m}
+      - alertname: HapairCcmDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, node: alpha}
+            exp_annotations:
+              summary: ccmd is not running on alpha
+              description: >-
+                It cannot observe its partner or take over, and is fenced after takeover.ccm_silent_ms. Run there: hapair health
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding resource-failed raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="resource-failed", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairPoolRecovering, eval_time: 0m}
+      - alertname: HapairPoolRecovering
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, pool: pool-a}
+            exp_annotations:
+              summary: pool-a of tank has been recovering for a minute
+              description: >-
+                A resource is being restarted, and clients wait for it. Run: hapair health
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding stop-failed raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="stop-failed", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairPoolFailed, eval_time: 0m}
+      - alertname: HapairPoolFailed
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, of_node: beta, pool: pool-a}
+            exp_annotations:
+              summary: pool-a failed on beta
+              description: >-
+                A resource failed to start, stop or stay up. It is retried automatically. For the cause, run: hapair health
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding rail-down raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="rail-down", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairRailLost, eval_time: 0m}
+      - alertname: HapairRailLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, node: alpha, subject: ib0}
+            exp_annotations:
+              summary: rail ib0 of alpha is down
+              description: >-
+                The partner is running, but cannot be reached over this rail. For the last error, run: hapair rails
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding rail-one-way raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="rail-one-way", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairRailOneWay, eval_time: 0m}
+      - alertname: HapairRailOneWay
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, node: alpha, subject: ib0}
+            exp_annotations:
+              summary: the link ib0 of alpha works one way only
+              description: >-
+                The usual cause is a firewall. Run on both nodes: hapair rails
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding network-down raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="network-down", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairNetworkLost, eval_time: 0m}
+      - alertname: HapairNetworkLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, node: alpha, subject: ib0}
+            exp_annotations:
+              summary: heartbeat network ib0 of alpha is down
+              description: >-
+                Without it, a failure of the rails looks like a node failure. Run: hapair rails
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding mailbox-silent raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="mailbox-silent", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairMailboxDiskLost, eval_time: 0m}
+      - alertname: HapairMailboxDiskLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, node: alpha, subject: ib0}
+            exp_annotations:
+              summary: mailbox disk ib0 of alpha carries no heartbeats
+              description: >-
+                The disk does not respond, belongs to another pair, or is not shared. Run on both nodes: hapair mailbox check
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding mailbox-trouble raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="mailbox-trouble", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairNoLeases, eval_time: 4m}
+      - alertname: HapairNoLeases
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, of_node: beta}
+            exp_annotations:
+              summary: leases are at risk on beta
+              description: >-
+                Mailbox disks or Corosync votes are missing, so a takeover may need fencing or an operator. Run: hapair health
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding watchdog-unarmed raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="watchdog-unarmed", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairWatchdogUnprotected, eval_time: 0m}
+      - alertname: HapairWatchdogUnprotected
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, of_node: beta}
+            exp_annotations:
+              summary: beta is not protected by its watchdog
+              description: >-
+                A hang would not reset the node, and leases are unavailable. Run there: hapair status --verbose
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The finding configurations-differ raises its own alert.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="configurations-differ", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairConfigurationDiffers, eval_time: 14m}
+      - alertname: HapairConfigurationDiffers
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank}
+            exp_annotations:
+              summary: the configurations of tank differ
+              description: >-
+                Go to the node that has the right file, and run: hapair apply
+      - {alertname: HapairCriticalFinding, eval_time: 30m}
+
+  - name: 'The partner is not alive.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="partner-unreachable", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairPartnerNotProtected, eval_time: 4m}
+      - alertname: HapairPartnerNotProtected
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, node: alpha}
+            exp_annotations:
+              summary: alpha has no healthy partner
+              description: >-
+                Another failure could leave pools unserved. Run: hapair health
+
+  - name: 'Both nodes report wrong-storage, which has no alert of its own. A hold raises none.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="wrong-storage", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+      - {series: 'hapair_finding{pair="tank", node="beta", code="wrong-storage", level="critical", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="node-standby", level="critical", planned="true", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairCriticalFinding, eval_time: 4m}
+      - alertname: HapairCriticalFinding
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, pair: tank, code: wrong-storage, of_node: beta, pool: pool-a, subject: ib0}
+            exp_annotations:
+              summary: health of tank reports wrong-storage
+              description: >-
+                For the cause and the next step, run: hapair health
+
+  - name: 'Both nodes report low-space, which has no alert of its own. A hold raises none.'
+    interval: 1m
+    input_series:
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="low-space", level="warning", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+      - {series: 'hapair_finding{pair="tank", node="beta", code="low-space", level="warning", planned="false", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+      - {series: 'hapair_finding{pair="tank", node="alpha", code="node-standby", level="warning", planned="true", of_node="beta", pool="pool-a", subject="ib0"}', values: '1x30'}
+    alert_rule_test:
+      - {alertname: HapairFinding, eval_time: 14m}
+      - alertname: HapairFinding
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, pair: tank, code: low-space, of_node: beta, pool: pool-a, subject: ib0}
+            exp_annotations:
+              summary: health of tank reports low-space
+              description: >-
+                For the cause and the next step, run: hapair health

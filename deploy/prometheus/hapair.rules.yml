@@ -21,14 +21,13 @@ groups:
             The metrics are no longer updated, so a failure would go unnoticed. Check systemctl list-timers there, and run: hapair metrics
 
       - alert: HapairCcmDown
-        expr: hapair_ccm_up == 0
+        expr: >-
+          max by (pair, node) (hapair_finding{code=~"ccmd-down"})
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: 'ccmd is not running on {{ $labels.node }}'
-          description: >-
-            {{ $labels.node }} cannot observe its partner or take over, and is fenced after takeover.ccm_silent_ms. Run there: systemctl
-            status ccmd; hapair status
+          description: 'It cannot observe its partner or take over, and is fenced after takeover.ccm_silent_ms. Run there: hapair health'
 
       - alert: HapairPoolNotServed
         expr: sum by (pair, pool) (hapair_pool_state{state="serving"}) == 0 unless on (pair, pool) hapair_pool_stopped == 1
@@ -41,21 +40,22 @@ groups:
             is down. Run on both nodes: hapair status; hapair why
 
       - alert: HapairPoolRecovering
-        expr: max by (pair, pool) (hapair_pool_service_state{state="recovering"}) == 1
+        expr: >-
+          max by (pair, pool) (hapair_finding{code=~"resource-failed|resource-restarting"})
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.pool }} of {{ $labels.pair }} has been recovering for a minute'
-          description: 'A resource is being restarted, and clients wait for it. Run: hapair pool status {{ $labels.pool }}'
+          description: 'A resource is being restarted, and clients wait for it. Run: hapair health'
+
       - alert: HapairPoolFailed
-        expr: hapair_pool_state{state="failed"} == 1 or on (instance, pair, node, pool) hapair_pool_failed_here == 1
+        expr: >-
+          max by (pair, of_node, pool) (hapair_finding{code=~"stop-failed|release-failed|failed-there"})
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.pool }} failed on {{ $labels.node }}'
-          description: >-
-            A resource of {{ $labels.pool }} failed to start, stop or stay up on {{ $labels.node }}. It is retried automatically. Run
-            there: hapair status; hapair why. To retry at once, run: hapair takeover {{ $labels.pool }}
+          summary: '{{ $labels.pool }} failed on {{ $labels.of_node }}'
+          description: 'A resource failed to start, stop or stay up. It is retried automatically. For the cause, run: hapair health'
 
       - alert: HapairFailover
         expr: time() - hapair_pool_last_failover_timestamp_seconds < 900
@@ -77,14 +77,14 @@ groups:
             Run: hapair status. To move it, run: hapair giveback {{ $labels.pool }}
 
       - alert: HapairPartnerNotProtected
-        expr: hapair_partner_verdict{verdict="alive"} == 0 unless on (instance, pair, node) hapair_partner_standby == 1
+        expr: >-
+          max by (pair, node) (hapair_finding{code=~"partner-(unknown|starting|unproven|stalled|hapaird-hung|ccmd-.*|hung|panicked|booting|leaving|no-rail|unreachable|cut-off|unconfirmed|off|too-old|links-changing)"})
+          unless on (pair, node) hapair_partner_standby == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.node }} has no healthy partner'
-          description: >-
-            {{ $labels.node }} has not seen its partner healthy for five minutes, so another failure could leave pools unserved. Run: hapair
-            status; hapair rails
+          description: 'Another failure could leave pools unserved. Run: hapair health'
 
       - alert: HapairCannotFailOver
         expr: >-
@@ -105,59 +105,48 @@ groups:
           description: 'To see who set it and how to end it, run: hapair status'
       - alert: HapairRailLost
         expr: >-
-          sum without (state) (hapair_rail_state{state=~"connected|one-way"}) == 0
-          and on (instance, pair, node) sum without (verdict) (hapair_partner_verdict{verdict=~"alive|storage-stalled|agent-hung|interconnect-lost"}) == 1
+          max by (pair, node, subject) (hapair_finding{code=~"rail-down"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'rail {{ $labels.rail }} of {{ $labels.node }} is down'
-          description: >-
-            The partner is running, but cannot be reached over {{ $labels.rail }}. Check the cable, port, switch and configuration. For the
-            last error, run: hapair rails
+          summary: 'rail {{ $labels.subject }} of {{ $labels.node }} is down'
+          description: 'The partner is running, but cannot be reached over this rail. For the last error, run: hapair rails'
 
       - alert: HapairRailOneWay
-        expr: hapair_rail_state{state="one-way"} == 1 or hapair_network_state{state="one-way"} == 1
+        expr: >-
+          max by (pair, node, subject) (hapair_finding{code=~"rail-one-way|network-one-way"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ with $labels.rail }}rail {{ . }}{{ else }}network {{ $labels.network }}{{ end }} of {{ $labels.node }} works one way only'
-          description: >-
-            The partner's heartbeats arrive, but this node cannot reach the partner. The usual cause is a firewall. Run on both nodes:
-            hapair rails
+          summary: 'the link {{ $labels.subject }} of {{ $labels.node }} works one way only'
+          description: 'The usual cause is a firewall. Run on both nodes: hapair rails'
 
       - alert: HapairNetworkLost
         expr: >-
-          hapair_network_state{state="unsent"} == 1
-          or (hapair_network_state{state="silent"} == 1 and on (instance, pair, node) hapair_partner_verdict{verdict="alive"} == 1)
+          max by (pair, node, subject) (hapair_finding{code=~"network-down"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'heartbeat network {{ $labels.network }} of {{ $labels.node }} is down'
-          description: >-
-            The partner is running, but this network carries no heartbeats ({{ $labels.state }}). Without it, a failure of the rails looks
-            like a node failure. Run: hapair rails
+          summary: 'heartbeat network {{ $labels.subject }} of {{ $labels.node }} is down'
+          description: 'Without it, a failure of the rails looks like a node failure. Run: hapair rails'
 
       - alert: HapairMailboxDiskLost
         expr: >-
-          hapair_mailbox_state{state="unsent"} == 1
-          or (hapair_mailbox_state{state=~"silent|one-way"} == 1 and on (instance, pair, node) hapair_partner_verdict{verdict="alive"} == 1)
+          max by (pair, node, subject) (hapair_finding{code=~"mailbox-silent|mailbox-not-shared"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'mailbox disk {{ $labels.disk }} of {{ $labels.node }} carries no heartbeats'
-          description: >-
-            The disk does not respond, belongs to another pair, or cannot be reached by the partner ({{ $labels.state }}). Run on both
-            nodes: hapair mailbox check
+          summary: 'mailbox disk {{ $labels.subject }} of {{ $labels.node }} carries no heartbeats'
+          description: 'The disk does not respond, belongs to another pair, or is not shared. Run on both nodes: hapair mailbox check'
 
       - alert: HapairNoLeases
-        expr: hapair_arbiter_troubles > 0
+        expr: >-
+          max by (pair, of_node) (hapair_finding{code=~"mailbox-trouble|quorum-trouble|too-few-mailbox-disks|no-lease|no-lease-no-fence"})
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'leases are unavailable on {{ $labels.node }}'
-          description: >-
-            Too many mailbox disks or Corosync votes are missing, so a takeover needs fencing or an operator. Run: hapair status; hapair
-            check
+          summary: 'leases are at risk on {{ $labels.of_node }}'
+          description: 'Mailbox disks or Corosync votes are missing, so a takeover may need fencing or an operator. Run: hapair health'
 
       - alert: HapairFenceDeviceUnhealthy
         expr: hapair_fence_device_healthy == 0
@@ -187,14 +176,13 @@ groups:
             rails. Then run there: hapair takeover
 
       - alert: HapairWatchdogUnprotected
-        expr: hapair_watchdog_state{state="armed"} == 0
+        expr: >-
+          max by (pair, of_node) (hapair_finding{code=~"watchdog-unarmed|watchdog-problem"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.node }} is not protected by its watchdog'
-          description: >-
-            The watchdog is missing, held by another program or unsuitable. A hang would not reset the node, and leases are unavailable.
-            Run: hapair status
+          summary: '{{ $labels.of_node }} is not protected by its watchdog'
+          description: 'A hang would not reset the node, and leases are unavailable. Run there: hapair status --verbose'
 
       - alert: HapairMaintenanceForgotten
         expr: >-
@@ -217,14 +205,13 @@ groups:
             extended, so it detects failures later. Run: hapair status -v
 
       - alert: HapairConfigurationDiffers
-        expr: hapair_configuration_differs == 1
+        expr: >-
+          max by (pair) (hapair_finding{code=~"configurations-differ|pool-differs"})
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'the configurations of {{ $labels.pair }} differ'
-          description: >-
-            {{ $labels.node }} and its partner have different pools, arbiters or limits. Compare the two files, and run on both nodes:
-            hapair check
+          description: 'Go to the node that has the right file, and run: hapair apply'
 
       - alert: HapairOperatorNeeded
         expr: hapair_operator_needed == 1
@@ -234,3 +221,30 @@ groups:
           summary: '{{ $labels.node }} needs an operator'
           description: >-
             Something needs repair. For the cause and the next step, run there: hapair status
+
+      # These two have every finding that no rule above reports.
+      - alert: HapairCriticalFinding
+        expr: >-
+          max by (pair, code, of_node, pool, subject) (hapair_finding{level="critical", planned="false",
+          code!~"partner-(unknown|starting|unproven|stalled|hapaird-hung|ccmd-.*|hung|panicked|booting|leaving|no-rail|unreachable|cut-off|unconfirmed|off|too-old|links-changing)",
+          code!~"ccmd-down|resource-failed|resource-restarting|stop-failed|release-failed|failed-there|rail-down|rail-one-way|network-one-way|network-down",
+          code!~"mailbox-silent|mailbox-not-shared|mailbox-trouble|quorum-trouble|too-few-mailbox-disks|no-lease|no-lease-no-fence|watchdog-unarmed|watchdog-problem|configurations-differ|pool-differs",
+          code!~"pool-not-served|pool-unknown|fence-device|overloaded|last-fence-failed"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'health of {{ $labels.pair }} reports {{ $labels.code }}'
+          description: 'For the cause and the next step, run: hapair health'
+
+      - alert: HapairFinding
+        expr: >-
+          max by (pair, code, of_node, pool, subject) (hapair_finding{level!="critical", planned="false",
+          code!~"partner-(unknown|starting|unproven|stalled|hapaird-hung|ccmd-.*|hung|panicked|booting|leaving|no-rail|unreachable|cut-off|unconfirmed|off|too-old|links-changing)",
+          code!~"ccmd-down|resource-failed|resource-restarting|stop-failed|release-failed|failed-there|rail-down|rail-one-way|network-one-way|network-down",
+          code!~"mailbox-silent|mailbox-not-shared|mailbox-trouble|quorum-trouble|too-few-mailbox-disks|no-lease|no-lease-no-fence|watchdog-unarmed|watchdog-problem|configurations-differ|pool-differs",
+          code!~"pool-not-served|pool-unknown|fence-device|overloaded|last-fence-failed"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'health of {{ $labels.pair }} reports {{ $labels.code }}'
+          description: 'For the cause and the next step, run: hapair health'

@@ -96,6 +96,16 @@ class TheRules(AgainstTheExporter):
             if "node_textfile_mtime_seconds" not in expression:
                 self.labels_of(expression)
 
+    def test_name_only_codes_that_exist(self):
+        codes = {labels["code"] for name, labels in self.series if name == "hapair_finding"}
+        with open(RULES, encoding="utf-8") as file:
+            patterns = re.findall(r'code[=!]~"([^"]*)"', file.read())
+        self.assertTrue(patterns)
+        for pattern in patterns:
+            prefix, _, names = pattern.rstrip(")").rpartition("(")
+            for name in names.split("|"):
+                self.assertTrue(any(re.fullmatch(prefix + name, code) for code in codes), prefix + name)
+
     def test_name_commands_that_there_are(self):
         with open(TESTS_OF_RULES, encoding="utf-8") as file:
             texts = [" ".join(text.split()) for text in re.findall(r"description: >-\n((?: {16}.*\n)+)", file.read())]

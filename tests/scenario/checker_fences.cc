@@ -74,7 +74,8 @@ class Fences final : public Checker {
 
   // A node asks to be fenced only for a pool that it failed to stop, and only when it serves no other.
   void on_published(World& world, NodeIndex node, const ccm::AgentBlockLayout& block) override {
-    const auto view = agent::read_block(block, {world.plan(0).name, world.plan(1).name});
+    const auto view =
+        agent::read_block(block, {world.plan(0).name, world.plan(1).name}, world.engine(node)->extension());
     if (!view || std::ranges::none_of(view->pools, &agent::PartnerPool::wants_fence)) return;
     for (const agent::PartnerPool& pool : view->pools) {
       if (pool.state == agent::PoolState::serving && !world.forced(node) && !asked_[node])

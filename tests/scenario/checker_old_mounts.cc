@@ -14,9 +14,8 @@ class OldMounts final : public Checker {
     for (agent::PoolIndex pool = 0; pool < world.pools(); ++pool) {
       for (NodeIndex node = 0; node < World::kNodes; ++node) {
         bool& overtaken = overtaken_.at(node).at(pool);
-        // Release 0.2.0 frees the disks at each stop.
-        overtaken = mounted(world, node, pool) && world.options().without_signs != 1 - node &&
-                    (overtaken || (writes(world, 1 - node, pool) && !writes(world, node, pool)));
+        overtaken =
+            mounted(world, node, pool) && (overtaken || (writes(world, 1 - node, pool) && !writes(world, node, pool)));
         if (!overtaken || !writes(world, node, pool)) continue;
         overtaken = false;
         world.violation(fmt::format("{} writes to {} from an old mount, after its partner has written\n{}",

@@ -15,7 +15,8 @@ class OnlyCopy final : public Checker {
   }
 
   void on_published(World& world, NodeIndex node, const ccm::AgentBlockLayout& block) override {
-    const auto view = agent::read_block(block, {world.plan(0).name, world.plan(1).name});
+    const auto view =
+        agent::read_block(block, {world.plan(0).name, world.plan(1).name}, world.engine(node)->extension());
     const bool evacuating = view && view->evacuating;
     if (!std::exchange(evacuating_.at(node), evacuating) && evacuating) check(world, node, "evacuates");
   }

@@ -113,9 +113,6 @@ Combination draw_combination(std::mt19937_64& random) {
     drawn.watchdog = pick(2) == 0;
     drawn.mailbox_disk = pick(3) == 0;
     drawn.network = pick(2) == 0;
-    const bool mixed = drawn.devices == Wiring::bmc_then_disks && drawn.storage[0] != drawn.storage[1];
-    if (pick(8) == 0 && drawn.storage[0] != Storage::drbd && !mixed) drawn.earlier_release = pick(2);
-    drawn.earlier_leases = pick(8) == 0 && !drawn.earlier_release;
     if (is_accepted(drawn)) return drawn;
   }
 }
@@ -129,8 +126,6 @@ WorldOptions options_for(const Combination& combination) {
   options.homes_swapped = combination.homes_swapped;
   options.watchdog = options.mailbox_has_watchdog = combination.watchdog;
   options.poison_reset = combination.watchdog ? ccm::PoisonReset::watchdog : ccm::PoisonReset::sysrq;
-  options.without_signs = combination.earlier_release;
-  options.earlier_leases = combination.earlier_leases;
   options.mailbox_beats = combination.mailbox_disk;
   options.mailbox_disks = combination.mailbox_disk ? 1 : 0;
   if (combination.mailbox_disk) options.policy.beats_end = milliseconds(670);
@@ -157,8 +152,6 @@ std::vector<std::string> features_of(const Combination& combination) {
   if (combination.watchdog) features.emplace_back("watchdog");
   if (combination.mailbox_disk) features.emplace_back("mailbox-disk");
   if (combination.network) features.emplace_back("network");
-  if (combination.earlier_release) features.emplace_back("partner=0.2.0");
-  if (combination.earlier_leases) features.emplace_back("partner=0.4.0");
   return features;
 }
 

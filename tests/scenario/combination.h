@@ -26,8 +26,6 @@ struct Combination {
   bool watchdog = false;
   bool mailbox_disk = false;
   bool network = false;
-  std::optional<NodeIndex> earlier_release;  // 0.2.0
-  bool earlier_leases = false;               // a node runs 0.4.0
 };
 
 // Draws until hapair's own reader accepts the configuration.

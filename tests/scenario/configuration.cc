@@ -25,6 +25,7 @@ agent::ChangePools pools_of(std::vector<agent::PoolPlan> plans, const Editions& 
     for (const agent::ResourcePlan& resource : resources) digest = digest * 31 + resource.definition;
     plans[pool].digest = static_cast<std::uint16_t>(digest);
     plans[pool].usage_digest = editions.at(pool).usage_digest();
+    plans[pool].full_digests = {digest, plans[pool].usage_digest};
     hash = hash * 31 + digest;
   }
   return {std::move(plans), hash};

@@ -179,9 +179,7 @@ TEST(Forecast, AgreesWithTheSimulator) {
   std::set<FailureKind> injected;
   for (std::size_t seed = 1; seed <= count; ++seed) {
     std::mt19937_64 random(seed);
-    Combination combination = draw_combination(random);
-    combination.earlier_release.reset();
-    combination.earlier_leases = false;
+    const Combination combination = draw_combination(random);
     WorldOptions options = options_for(combination);
     options.seed = seed;
     // Longer stalls can add up to a silence of the mailbox disk, which would be a second failure.

@@ -23,7 +23,6 @@ std::optional<Excuse> judge_disks(const Situation& s) {
   if (!s.clients_reach_node) return Excuse::no_clients;
   if (s.fences_used_up) return Excuse::fence_limit;
   if (s.has_met_partner) return std::nullopt;
-  if (!s.same_release) return Excuse::older_partner;
   return s.signs_were_tested ? std::nullopt : std::optional(Excuse::not_met);
 }
 
@@ -36,7 +35,6 @@ std::optional<Excuse> judge_proof(const Situation& s) {
   if (s.partner == Condition::daemon_hung) return s.switch_answers ? by_switch : Excuse::partner_running;
   if (s.disks_answer) return judge_disks(s);
   if (!s.has_arbiter) return by_switch;
-  if (!s.same_release) return Excuse::older_partner;
   if (!s.arbiter_answers) return Excuse::arbiter_lost;
   if (!s.leases_agreed) return Excuse::lease_cancelled;
   return s.clients_reach_node ? std::nullopt : std::optional(Excuse::no_clients);

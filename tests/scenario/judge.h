@@ -14,7 +14,6 @@ namespace hapair::world {
 enum class Excuse : std::uint8_t {
   no_proof,
   not_met,
-  older_partner,
   lease_cancelled,
   arbiter_lost,
   partner_running,
@@ -27,9 +26,8 @@ enum class Excuse : std::uint8_t {
   wrong_proof,
 };
 inline constexpr std::array<std::string_view, 13> kExcuseNames{
-    "no-proof",         "not-met",   "older-partner", "lease-cancelled", "arbiter-lost", "partner-running",
-    "copy-unconfirmed", "only-copy", "no-clients",    "fence-limit",     "failed-stop",  "other-configuration",
-    "wrong-proof"};
+    "no-proof",  "not-met",    "lease-cancelled", "arbiter-lost", "partner-running",     "copy-unconfirmed",
+    "only-copy", "no-clients", "fence-limit",     "failed-stop",  "other-configuration", "wrong-proof"};
 
 enum class PartnerCondition : std::uint8_t {
   cooperative,  // it works, and a rail reaches it
@@ -45,7 +43,6 @@ struct Situation {
   PartnerCondition partner = PartnerCondition::running;
   bool proof_was_wrong = false;
   bool configurations_overlap = false;
-  bool same_release = true;
   bool clients_reach_node = true;
 
   // For a cooperative partner.

@@ -64,9 +64,7 @@ TEST(CombinedSeeds, DrawEveryFeature) {
                                   "action=reboot",
                                   "watchdog",
                                   "mailbox-disk",
-                                  "network",
-                                  "partner=0.2.0",
-                                  "partner=0.4.0"};
+                                  "network"};
   EXPECT_EQ(drawn, all);
 }
 

@@ -555,7 +555,6 @@ Plan draw_plan(std::uint64_t seed) {
   add_disks(plan, seed);
   add_room(plan, seed);
   add_signs(plan, seed);
-  plan.options.earlier_leases = plan.options.policy.lease_arbiter != agent::LeaseArbiter::none && seed % 3 == 0;
   add_combination(plan, seed);
   add_long_repair(plan, seed);
   add_disk_identities(plan, seed);

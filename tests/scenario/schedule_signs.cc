@@ -15,7 +15,7 @@ using SignsStory = void (*)(World&, NodeIndex, int percent);
 constexpr Duration kAllTurns = seconds(300);
 
 bool has_reservations(const World& world) { return world.options().room.wiring == Wiring::bmc_then_disks; }
-bool has_signs(const World& world) { return !world.options().without_signs && !world.options().frozen_counters; }
+bool has_signs(const World& world) { return !world.options().frozen_counters; }
 
 void set_links(World& world, bool up) {
   world.set_link(up);
@@ -104,7 +104,6 @@ void wakes_after_a_disk_fence(World& world, NodeIndex node, int percent) {
   world.advance(milliseconds(300 * percent));
   world.resume(node);
   expect(world, seconds(5), "the preempted node keeps its pool", [&] { return !world.has_any(node, node); });
-  if (world.options().without_signs == node) return;
   world.advance(seconds(90));
   if (!world.powered(1 - node)) world.violation("a preempted node fences its partner");
 }
@@ -154,7 +153,6 @@ void add_signs(Plan& plan, std::uint64_t seed) {
     options.room.wiring = Wiring::bmc_then_disks;
     options.frozen_counters = pick(10) == 0;
   }
-  if (pick(5) == 0) options.without_signs = pick(2);
   const auto& [name, tell] = kSignsStories[pick(std::size(kSignsStories))];
   const auto node = static_cast<NodeIndex>(pick(2));
   const int percent = pick(100);

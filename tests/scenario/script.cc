@@ -364,8 +364,6 @@ void Script::reset_intervals() {
   options.replicated_pools = replicated_pools_;
   options.reserved_pools[0] = reserves_first_pool_;
   options.reserved_pools[1] = reserves_second_pool_;
-  options.without_signs = without_signs_;
-  options.earlier_leases = earlier_leases_;
   options.identifies_disks = identifies_disks_;
   if (shipped_) use_shipped_timings(options);
   for (const auto& set : set_times_) set(options.policy);
@@ -467,14 +465,6 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     reset_intervals();
     return {};
   }
-  if (what == "earlier-release") {
-    // Before the first boot: that node gives no signs of life.
-    const auto node = node_of(words);
-    if (!node) return std::unexpected(node.error());
-    without_signs_ = *node;
-    reset_intervals();
-    return {};
-  }
   if (what == "with-replication") {
     // Before the first boot: pool-a is replicated. With the word "and-reservation", pool-b has reserved disks.
     replicated_pools_ = 1;
@@ -482,10 +472,9 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     reset_intervals();
     return {};
   }
-  if (what == "reserve-only-pool-a" || what == "with-two-copies" || what == "partner-runs-0.4") {
+  if (what == "reserve-only-pool-a" || what == "with-two-copies") {
     // Before the first boot.
     reserves_first_pool_ |= what == "reserve-only-pool-a";
-    earlier_leases_ |= what == "partner-runs-0.4";
     if (what == "with-two-copies") replicated_pools_ = 2;
     reset_intervals();
     return {};
@@ -679,7 +668,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     return {};
   }
   if (what == "maintenance" || what == "disable" || what == "enable") return inhibit(*world_, *node, words);
-  if (what == "pool" || what == "standby" || what == "resource" || what == "reload" || what == "storage")
+  if (what == "pool" || what == "standby" || what == "resource" || what == "reload" || what == "storage" ||
+      what == "release")
     return run_operation(*world_, *node, words);
   if (what == "confirm-down") return confirm_down(*world_, *node, words);
   if (what == "fence-answers") return set_fence(*world_, *node, words);

@@ -39,7 +39,6 @@ class Script {
   std::size_t replicated_pools_ = 0;
   bool reserves_first_pool_ = false;
   bool reserves_second_pool_ = false;
-  bool earlier_leases_ = false;
   bool identifies_disks_ = false;
   bool corosync_ = false;
   Duration device_slack_{};
@@ -52,7 +51,6 @@ class Script {
   agent::OnStopFailure on_stop_failure_ = agent::OnStopFailure::fence;
   bool shipped_ = true;
   RoomOptions room_;
-  std::optional<NodeIndex> without_signs_;
   std::vector<std::function<void(agent::EnginePolicy&)>> set_times_;  // these take precedence over the shipped ones
   std::array<Duration, 2> fence_delays_{};
   std::vector<std::string> hidden_;

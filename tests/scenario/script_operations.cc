@@ -70,6 +70,10 @@ std::expected<void, std::string> run_operation(World& world, NodeIndex node, std
                                                     {"resource cleanup", Kind::cleanup_resource}};
   words.resize(5);
   if (words[0] == "reload") return run_reload(world, node, words);
+  if (words[0] == "release") {
+    world.set_too_old(node, words[2] == "too-old");
+    return {};
+  }
   if (words[0] == "storage") return change_storage(world, node, words);
   const auto kind = kinds.find(words[0] + " " + words[2] + (words[2] == "maintenance" ? " " + words[4] : ""));
   if (kind == kinds.end()) return std::unexpected("no such operation");

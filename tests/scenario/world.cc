@@ -427,7 +427,7 @@ void World::start_agent(NodeIndex index) {
   }
   config.policy.fence_delay = options_.fence_delays[index];
   config.policy.fence_acting = room_.start_agent(index);
-  configure_signs(index, config);
+  configure_signs(config);
   config.shared_config_hash = active.shared_config_hash;
   config.run_id = next_life_++;
   const std::uint64_t config_life = config.run_id;

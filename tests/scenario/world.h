@@ -88,10 +88,8 @@ struct WorldOptions {
   bool bmc = false;
   std::array<Duration, 2> fence_delays{};  // delay_ms on each node
   RoomOptions room{};
-  std::optional<NodeIndex> without_signs{};  // it runs an earlier release
-  bool earlier_leases = false;               // a node runs 0.4.0, so neither reads the other's status extension
-  bool frozen_counters = false;              // of the reserved disks
-  std::size_t replicated_pools = 0;          // the first ones; their first resource promotes the copy
+  bool frozen_counters = false;          // of the reserved disks
+  std::size_t replicated_pools = 0;      // the first ones; their first resource promotes the copy
   std::array<bool, 2> reserved_pools{};  // if none is, all are with Wiring::bmc_then_disks; the first resource reserves
   bool homes_swapped = false;
   bool identifies_disks = false;  // the pools name their disks (physical_disks.h)
@@ -224,6 +222,8 @@ class World {
   void set_mailbox_disk(std::size_t disk, bool works);
   // Blank disks take their place. A hapaird notices that when it restarts.
   void replace_mailbox();
+  // From its next status on, the node publishes no extension, like a release that is too old.
+  void set_too_old(NodeIndex node, bool too_old) { too_old_.at(node) = too_old; }
   // So many of the writes by which ownership is decided are torn, or come to pass when they were given up long ago.
   void set_bad_writes(int per_cent);
   // Corosync (world_quorum.cc): its rings are cut or whole; of one node, it runs or not, and its quorum device is
@@ -366,7 +366,6 @@ class World {
   };
   struct Mailbox {  // an agent's
     std::vector<agent::OwnershipBallot> ballots;
-    std::vector<agent::OwnershipReader> looks;
   };
   enum class WriteEnd : std::uint8_t {
     done,
@@ -646,7 +645,7 @@ class World {
   [[nodiscard]] bool may_overlap(agent::PoolIndex pool) const;
 
   // world_signs.cc
-  void configure_signs(NodeIndex node, agent::EngineConfig& config) const;
+  void configure_signs(agent::EngineConfig& config) const;
   void give_sign(NodeIndex node);
   void read_signs(NodeIndex node);
   void tell_mailbox(NodeIndex node);
@@ -672,7 +671,6 @@ class World {
   void carry_ballot(NodeIndex node, agent::PoolIndex pool, const agent::BallotOutput& out);
   void request_of_ballot(NodeIndex node, agent::PoolIndex pool, std::size_t disk, agent::DiskRequest request,
                          std::uint64_t round, const ccm::OwnershipSlot& slot);
-  void look_at_disks(NodeIndex node, agent::PoolIndex pool);
   [[nodiscard]] agent::DiskObservation sight_of(NodeIndex node, agent::PoolIndex pool, std::size_t disk) const;
   Duration disk_time(NodeIndex node, std::size_t disk);
   [[nodiscard]] bool disk_answers(NodeIndex node, std::size_t disk) const;
@@ -749,7 +747,8 @@ class World {
   bool mailbox_slow_ = false;
   Duration firmware_ = options_.room.firmware;
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;
-  int bad_writes_ = 0;         // of a hundred
+  int bad_writes_ = 0;  // of a hundred
+  std::array<bool, kNodes> too_old_{};
   std::mt19937_64 of_writes_;  // what becomes of them: what else is drawn stays as it is
   std::array<Corosync, kNodes> corosync_;
   bool ring_cut_ = false;

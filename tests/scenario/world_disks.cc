@@ -52,7 +52,7 @@ bool World::gives_disk_twice_unseen(NodeIndex node, const Editions& next) const 
     if (!theirs.may_use_spare(there) || next.at(there).uses_spare()) continue;
     const bool seen =
         view && (view->reloading || (there < view->pools.size() && theirs.editions().at(there).uses_spare() &&
-                                     view->pools[there].digest == active.pools[there].digest));
+                                     view->pools[there].full_digests == active.pools[there].full_digests));
     if (!seen && std::ranges::any_of(next, &PoolEdition::uses_spare)) return true;
   }
   return false;

@@ -12,13 +12,7 @@ FenceRoom::Host World::room_host() {
       .in_world = [this](Duration after,
                          std::function<void()> run) { schedule(after, Scope::world, 0, std::move(run)); },
       .vary = [this](Duration nominal) { return vary(nominal); },
-      .step =
-          [this](NodeIndex node, agent::Event event) {
-            // The engine that stands for an earlier release does not know that its pools are reserved.
-            if (auto* done = std::get_if<agent::FenceDone>(&event); done && options_.without_signs == node)
-              done->report.by_reservation = false;
-            step(node, event);
-          },
+      .step = [this](NodeIndex node, agent::Event event) { step(node, event); },
       .take_in_heartbeats = [this](NodeIndex node) { drain(node); },
       .poison = [this](NodeIndex node, bool given) { nodes_[node].agent->poison_asked = given ? next_poison_++ : 0; },
       .on_fence =

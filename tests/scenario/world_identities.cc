@@ -68,8 +68,7 @@ bool World::opens_by_name(agent::ResourceId slot) const {
 
 void World::note_storage_knowledge() {
   if (!options_.identifies_disks) return;
-  const bool joined = in_touch() && rail_works() && !nodes_[0].disk_fails && !nodes_[1].disk_fails &&
-                      !options_.earlier_leases && !options_.without_signs;
+  const bool joined = in_touch() && rail_works() && !nodes_[0].disk_fails && !nodes_[1].disk_fails;
   for (agent::PoolIndex pool = 0; pool < pools(); ++pool) {
     StorageKnowledge& knowledge = storage_knowledge_.at(pool);
     if (knowledge.shared) continue;

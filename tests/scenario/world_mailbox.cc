@@ -28,7 +28,6 @@ std::unique_ptr<World::Mailbox> World::mailbox_of(NodeIndex index, std::uint64_t
   for (std::size_t pool = 0; pool <= kNodeSlot; ++pool) {
     mailbox->ballots.emplace_back(agent::BallotSettings{
         .own = own, .disks = options_.mailbox_disks, .run_id = life, .wait_limit = kPatience, .backoff = kBackoff});
-    mailbox->looks.emplace_back(options_.mailbox_disks, own);
   }
   return mailbox;
 }
@@ -136,25 +135,6 @@ agent::DiskObservation World::sight_of(NodeIndex index, agent::PoolIndex pool, s
     return slot == slots.end() ? SlotObservation{SlotObservation::State::blank, {}} : slot->second;
   };
   return {sight(index), sight(1 - index)};
-}
-
-void World::look_at_disks(NodeIndex index, agent::PoolIndex pool) {
-  for (std::size_t disk = 0; disk < options_.mailbox_disks; ++disk) {
-    if (!disk_answers(index, disk) || disk_stalls(index, disk)) continue;
-    schedule(disk_time(index, disk), Scope::node, index,
-             [this, index, pool, disk, began = now_, life = nodes_[index].agent_life] {
-               if (!disk_answers(index, disk) || nodes_[index].agent_life != life) return;
-               // Read now; told whenever the agent comes to it.
-               const agent::DiskObservation sight = sight_of(index, pool, disk);
-               schedule(Duration{}, Scope::agent, index, [this, index, pool, disk, began, sight] {
-                 agent::OwnershipReader& look = nodes_[index].agent->mailbox->looks[pool];
-                 look.take(disk, began, sight);
-                 const auto& mine = nodes_[index].agent->engine.lease_decision(pool);
-                 if (!mine) return;
-                 if (const auto newest = look.newest(*mine)) step(index, agent::OwnershipSeen{pool, *newest});
-               });
-             });
-  }
 }
 
 // With each beat of the CCM, as ccmd does: it takes what its client has asked for, and feeds before that time only.

@@ -302,6 +302,8 @@ void World::step(NodeIndex index, const agent::Event& event) {
   const bool tick = std::holds_alternative<agent::Tick>(event);
   node.agent->engine.set_wall_clock(now_, wall(index));
   carry_out(index, node.agent->engine.step(now_, event));
+  if (const auto broken = node.agent->engine.broken_invariant())
+    violation(fmt::format("{} breaks an invariant of {}", name(index), *broken));
   if (std::holds_alternative<agent::PartnerAssessed>(event)) room_.on_partner_changed(index);
   if (std::holds_alternative<agent::Poisoned>(event)) history_.on_overruled(index);
   const auto due = node.agent->engine.next_wakeup();
@@ -381,8 +383,6 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
       ask_vetoes(index, vetoes->pool);
     } else if (const auto* ballot = std::get_if<agent::RunBallot>(&command)) {
       run_ballot(index, *ballot);
-    } else if (const auto* disks = std::get_if<agent::ReadOwnership>(&command)) {
-      look_at_disks(index, disks->pool);
     } else if (std::holds_alternative<agent::CheckQuorum>(command)) {
       check_quorum(index);
     } else if (const auto* told = std::get_if<agent::ReportToCluster>(&command)) {
@@ -408,7 +408,7 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   if (output.persist) write(index, *output.persist);
   if (output.publish) {
     node.agent->block = node.agent->engine.block();
-    if (!options_.earlier_leases && !options_.without_signs) node.agent->extension = node.agent->engine.extension();
+    node.agent->extension = too_old_.at(index) ? ccm::AgentExtensionLayout{} : node.agent->engine.extension();
     for (const auto& checker : checkers_) checker->on_published(*this, index, *node.agent->block);
   }
 }

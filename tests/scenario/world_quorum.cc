@@ -167,11 +167,9 @@ void World::verify_quorum_wait(NodeIndex index, const agent::Record& record) {
   const bool expired = record.kind == "permit" && record.fields.front().second == "expired";
   if (!options_.corosync || !expired) return;
   const std::optional<Instant>& since = corosync_.at(index).checked_alone_since;
-  const auto pool = std::ranges::find(nodes_[index].disk->pools, record.pool, &agent::PoolDurable::pool);
   const std::optional<agent::LeaseTerms>& terms = nodes_[index].disk->pair.armed;
   const Duration slack = options_.device_slack;
-  const bool waited = since && now_ - *since >= 2 * slack + (terms ? terms->fed : pool->lease_over) &&
-                      now_ - *since >= slack + (terms ? terms->over : pool->lease_over);
+  const bool waited = since && terms && now_ - *since >= 2 * slack + terms->fed && now_ - *since >= slack + terms->over;
   std::optional<Instant>& waited_at = corosync_.at(index).waited_at;
   if (waited) waited_at = now_;
   // One wait is enough until the nodes have met again.

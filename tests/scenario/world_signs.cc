@@ -10,13 +10,11 @@ constexpr Duration kSignTime = milliseconds(20);
 
 }  // namespace
 
-// An earlier release reserves disks too, but neither gives signs nor says that it would.
-void World::configure_signs(NodeIndex node, agent::EngineConfig& config) const {
-  const bool current = options_.without_signs != node;
-  config.policy.fences_disks = current && options_.policy.fences && options_.room.wiring == Wiring::bmc_then_disks;
-  config.policy.has_mailbox = current && options_.mailbox_beats;
+void World::configure_signs(agent::EngineConfig& config) const {
+  config.policy.fences_disks = options_.policy.fences && options_.room.wiring == Wiring::bmc_then_disks;
+  config.policy.has_mailbox = options_.mailbox_beats;
   for (agent::PoolIndex pool = 0; pool < config.pools.size(); ++pool)
-    config.pools[pool].reserves_disks = config.pools[pool].may_reset_node = current && options_.reserves(pool);
+    config.pools[pool].reserves_disks = config.pools[pool].may_reset_node = options_.reserves(pool);
 }
 
 void World::give_sign(NodeIndex node) {
@@ -56,10 +54,7 @@ bool World::act_on_reservation(NodeIndex node, const agent::RunResource& action)
     return reserved_disks_.take(node, pool, action.care == agent::DiskCare::none);
   if (action.action == agent::ResourceAction::monitor)
     return real(node, action.resource) == RealState::stopped || reserved_disks_.holds(node, pool);
-  // Release 0.2.0 frees the disks that it holds, and remembers those that it has lost.
-  const bool frees =
-      options_.without_signs == node && action.care == agent::DiskCare::keep_fence && reserved_disks_.holds(node, pool);
-  reserved_disks_.stop(node, pool, frees ? agent::DiskCare::none : action.care);
+  reserved_disks_.stop(node, pool, action.care);
   return true;
 }
 

@@ -81,11 +81,9 @@ bool World::cooperates(NodeIndex index) const {
   return true;
 }
 
-// If its first start has failed, release 0.2.0 retries without preempting.
 bool World::can_reserve(NodeIndex index, agent::PoolIndex pool) const {
   if (!options_.reserves(pool)) return true;
-  const bool stuck = options_.without_signs == index && reserved_disks_.refuses_writes(index, pool);
-  return reserved_disks_.reached(index) && !stuck;
+  return reserved_disks_.reached(index);
 }
 
 bool World::can_stop(NodeIndex index, agent::PoolIndex pool) const {
@@ -182,7 +180,6 @@ std::optional<Situation> World::situation(NodeIndex index, agent::PoolIndex pool
       .partner = partner,
       .proof_was_wrong = fence_lied(),
       .configurations_overlap = powered(other) && may_overlap(pool),
-      .same_release = !options_.without_signs && !options_.earlier_leases,
       .clients_reach_node = carrier(index),
       .partner_can_stop = can_stop(other, pool) && !stray,
       .reset_would_free_it = reset_would_free(index, pool),
@@ -191,7 +188,7 @@ std::optional<Situation> World::situation(NodeIndex index, agent::PoolIndex pool
       .saw_split_begin = history_.saw_split_begin(index),
       .served_it_last = history_.served_last(index, pool) && !has_any(other, pool) && !has_arbiter,
       .saw_partner_end = history_.saw_partner_end(index) && options_.room.wiring != Wiring::bmc_then_disks &&
-                         !options_.earlier_leases && !options_.without_signs && pool >= replicated_disks_.size(),
+                         pool >= replicated_disks_.size(),
       .fences_used_up = fences_used_up(index),
       .switch_answers = switch_answers,
       .switch_reads_off = switch_answers && !powered(other) && options_.policy.queries_power && room_.reads_off(index),

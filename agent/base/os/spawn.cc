@@ -60,8 +60,8 @@ std::expected<pid_t, int> spawn(const SpawnSpec& spec) {
   if (spec.keep_open >= 0) redirect(&files, spec.keep_open, spec.keep_open);
   if (spec.isolated) isolate(&files, &attributes);
   pid_t pid = 0;
-  const int error = ::posix_spawn(&pid, argv.front(), &files, &attributes, argv.data(),
-                                  spec.environment ? environment.data() : environ);
+  const int error = (spec.search_path ? ::posix_spawnp : ::posix_spawn)(
+      &pid, argv.front(), &files, &attributes, argv.data(), spec.environment ? environment.data() : environ);
   posix_spawn_file_actions_destroy(&files);
   posix_spawnattr_destroy(&attributes);
   if (error != 0) return std::unexpected(error);

@@ -20,6 +20,7 @@ struct SpawnSpec {
   int keep_open = -1;  // an extra descriptor that the child inherits; ignored with `isolated`
   // The child gets its own session, no other descriptors, default signals and ordinary scheduling.
   bool isolated = false;
+  bool search_path = false;    // argv[0] may be a name in PATH
   bool keep_priority = false;  // an isolated child keeps this process's nice value
 };
 

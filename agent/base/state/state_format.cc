@@ -53,10 +53,7 @@ std::expected<PoolDurable, std::string> pool_from(const StatePoolLayout& layout,
       .partner_boot = BootId{layout.partner_boot},
       .held = layout.held == 1,
       .earlier_boot = version < kFirstVersionWithEarlierBoot ? layout.held == 0 : layout.earlier_boot == 1,
-      .leased = layout.leased == 1,
-      .armed = Epoch(layout.armed),
-      .lease_over = std::chrono::milliseconds(layout.lease_over_ms),
-      .mailbox = layout.mailbox};
+      .leased = layout.leased == 1};
 }
 
 std::size_t pool_bytes(const StateHeaderLayout& header) {
@@ -85,7 +82,7 @@ StateLeasesLayout leases_of(const DurableState& state) {
   const PairRecord& pair = state.pair;
   const LeaseTerms bound = pair.bound.value_or(LeaseTerms{});
   const LeaseTerms armed = pair.armed.value_or(LeaseTerms{});
-  Layout layout{.flags = (pair.same_rules ? Layout::kSameRules : 0) | (pair.signs_tested ? Layout::kSignsTested : 0) |
+  Layout layout{.flags = Layout::kSameRules | (pair.signs_tested ? Layout::kSignsTested : 0) |
                          (pair.bound ? Layout::kBound : 0) | (pair.armed ? Layout::kArmed : 0),
                 .in_sync = 0,
                 .bound_over_ms = static_cast<std::uint32_t>(bound.over.count()),
@@ -102,25 +99,16 @@ StateLeasesLayout leases_of(const DurableState& state) {
   return layout;
 }
 
-bool has_no_lease(const PoolDurable& pool) {
-  return !pool.leased && pool.armed == Epoch() && pool.lease_over.count() == 0;
-}
-
-bool fits_in_mailbox(const StateLeasesLayout& layout, const DurableState& state) {
-  return layout.flags < StateLeasesLayout::kBound && layout.in_sync == 0 && !state.pools.empty() &&
-         has_no_lease(state.pools.front());
-}
-
-bool take_leases(std::span<const std::byte> bytes, DurableState& state) {
+bool take_leases(std::span<const std::byte> bytes, std::uint64_t first_mailbox, DurableState& state) {
   using Layout = StateLeasesLayout;
   using std::chrono::milliseconds;
   Layout layout{};
   std::ranges::copy(bytes, reinterpret_cast<std::byte*>(&layout));
-  if (bytes.empty() && !state.pools.empty() && has_no_lease(state.pools.front()) &&
-      (state.pools.front().mailbox ^ kFlagsInMailbox) < Layout::kBound)
-    layout.flags = static_cast<std::uint32_t>(std::exchange(state.pools.front().mailbox, 0) ^ kFlagsInMailbox);
+  if (bytes.empty() && (first_mailbox ^ kFlagsInMailbox) < Layout::kBound)
+    layout.flags = static_cast<std::uint32_t>(first_mailbox ^ kFlagsInMailbox);
+  layout.flags |= Layout::kSameRules;
   const auto has = [&layout](std::uint32_t flag) { return (layout.flags & flag) != 0; };
-  state.pair = {.same_rules = has(Layout::kSameRules), .signs_tested = has(Layout::kSignsTested)};
+  state.pair = {.signs_tested = has(Layout::kSignsTested)};
   if (has(Layout::kBound))
     state.pair.bound = {milliseconds(layout.bound_over_ms), milliseconds(layout.bound_fed_ms), layout.bound_arbiter};
   if (has(Layout::kArmed))
@@ -278,12 +266,7 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   HAPAIR_CHECK(state.pools.size() <= ccm::kMaxPools, "the configuration allows no more pools");
   StateHeaderLayout header{};
   header.magic = kStateMagic;
-  const StateDirectivesLayout directives = directives_of(state);
-  header.version = directives == StateDirectivesLayout{} ? kVersionWithoutDirectives : kVersionWithoutNotes;
-  const StateNotesLayout notes = notes_of(state);
-  if (notes != StateNotesLayout{}) header.version = kVersionWithoutNodeLeases;
-  const StateLeasesLayout leases = leases_of(state);
-  if (leases.flags != 0 && !fits_in_mailbox(leases, state)) header.version = kStateVersion;
+  header.version = kStateVersion;
   header.pool_count = static_cast<std::uint32_t>(state.pools.size());
   header.bytes = static_cast<std::uint32_t>(sizeof header + state.pools.size() * sizeof(StatePoolLayout) +
                                             sizeof(StateOrdersLayout) + directives_bytes(header) + notes_bytes(header) +
@@ -303,20 +286,18 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
     layout.held = pool.held ? 1 : 0;
     layout.earlier_boot = pool.earlier_boot ? 1 : 0;
     layout.leased = pool.leased ? 1 : 0;
-    layout.armed = pool.armed.value();
-    const bool has_flags = at == sizeof header && leases.flags != 0 && leases_bytes(header) == 0;
-    layout.mailbox = has_flags ? kFlagsInMailbox + leases.flags : pool.mailbox;
-    layout.lease_over_ms = static_cast<std::uint32_t>(pool.lease_over.count());
     layout.partner_boot = pool.partner_boot.bytes;
     std::memcpy(bytes.data() + at, &layout, sizeof layout);
     at += sizeof layout;
   }
-  const StateOrdersLayout orders = orders_of(state);
-  std::memcpy(bytes.data() + at, &orders, sizeof orders);
-  std::memcpy(bytes.data() + at + sizeof orders, &directives, directives_bytes(header));
-  at += sizeof orders + directives_bytes(header);
-  std::memcpy(bytes.data() + at, &notes, notes_bytes(header));
-  std::memcpy(bytes.data() + at + notes_bytes(header), &leases, leases_bytes(header));
+  const auto append = [&](const auto& part) {
+    std::memcpy(bytes.data() + at, &part, sizeof part);
+    at += sizeof part;
+  };
+  append(orders_of(state));
+  append(directives_of(state));
+  append(notes_of(state));
+  append(leases_of(state));
   std::memcpy(bytes.data(), &header, sizeof header);
   header.crc = crc_of(bytes);
   std::memcpy(bytes.data(), &header, sizeof header);
@@ -332,9 +313,11 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
   if (const auto good = check_header(identity, header, bytes); !good) return std::unexpected(good.error());
   DurableState state;
   state.boot_id.bytes = header.boot_id;
+  std::uint64_t first_mailbox = 0;
   for (std::size_t i = 0; i < header.pool_count; ++i) {
     StatePoolLayout layout{};
     std::memcpy(&layout, bytes.data() + sizeof header + i * pool_bytes(header), pool_bytes(header));
+    if (i == 0) first_mailbox = layout.mailbox;
     auto pool = pool_from(layout, header.version);
     if (!pool) return std::unexpected(pool.error());
     if (std::ranges::find(state.pools, pool->pool, &PoolDurable::pool) != state.pools.end()) {
@@ -343,7 +326,8 @@ std::expected<DurableState, std::string> decode_state(const StateIdentity& ident
     state.pools.push_back(*pool);
   }
   if (orders_bytes(header) == 0) return state;
-  if (!take_leases(bytes.last(leases_bytes(header)), state)) return wrong("its leases have invalid values");
+  if (!take_leases(bytes.last(leases_bytes(header)), first_mailbox, state))
+    return wrong("its leases have invalid values");
   bytes = bytes.first(bytes.size() - leases_bytes(header));
   if (!take_notes(bytes.last(notes_bytes(header)), state)) return wrong("its count of resets has invalid values");
   bytes = bytes.first(bytes.size() - notes_bytes(header));

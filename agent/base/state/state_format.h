@@ -29,7 +29,7 @@ namespace hapair::agent {
 
 inline constexpr std::uint64_t kStateMagic = 0x3145544154535048;  // "HPSTATE1"
 inline constexpr std::uint32_t kStateVersion = 8;
-// The lowest version that can hold the record is written, so that earlier releases can usually read the file.
+// Earlier versions are only read.
 inline constexpr std::uint32_t kVersionWithoutNodeLeases = 7;
 inline constexpr std::uint32_t kVersionWithoutNotes = 6;
 inline constexpr std::uint32_t kVersionWithoutDirectives = 5;
@@ -61,11 +61,11 @@ struct StatePoolLayout {
   std::array<char, ccm::kNameBytes> owner;  // all zero: no owner yet
   std::uint64_t epoch;
   std::uint64_t claim;
-  std::uint8_t released;      // 0 or 1
-  std::uint8_t held;          // 0 or 1
-  std::uint8_t leased;        // 0 or 1
-  std::uint8_t earlier_boot;  // 0 or 1
-  std::uint32_t lease_over_ms;
+  std::uint8_t released;        // 0 or 1
+  std::uint8_t held;            // 0 or 1
+  std::uint8_t leased;          // 0 or 1
+  std::uint8_t earlier_boot;    // 0 or 1
+  std::uint32_t lease_over_ms;  // this field, `armed` and `mailbox` are from leases of single pools; written as 0
   std::uint64_t armed;
   std::array<std::uint8_t, 16> partner_boot;  // all zero: not known
   std::uint64_t mailbox;
@@ -130,7 +130,7 @@ using StateNotesLayout = std::array<StatePoolNotesLayout, ccm::kMaxPools>;  // i
 static_assert(sizeof(StateNotesLayout) == 96);
 
 struct StateLeasesLayout {
-  static constexpr std::uint32_t kSameRules = 1;
+  static constexpr std::uint32_t kSameRules = 1;  // always written, for a downgrade to 0.5.0
   static constexpr std::uint32_t kSignsTested = 2;
   static constexpr std::uint32_t kBound = 4;
   static constexpr std::uint32_t kArmed = 8;
@@ -147,8 +147,8 @@ struct StateLeasesLayout {
   bool operator==(const StateLeasesLayout&) const = default;
 };
 static_assert(sizeof(StateLeasesLayout) == 168);
-// A pair without leases needs only kSameRules and kSignsTested. They are then added to this value, and stored in the
-// `mailbox` of the first pool entry, which earlier releases ignore without a lease.
+// If 0.5.0 needs only kSameRules and kSignsTested, it writes an earlier version. It adds them to this value, and stores
+// that in the `mailbox` of the first pool entry.
 inline constexpr std::uint64_t kFlagsInMailbox = 0x5052'4941'5000'0000;
 
 inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +

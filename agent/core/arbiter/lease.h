@@ -1,42 +1,7 @@
-// Leases of single ownerships, for a pair with a partner before 0.5.0. Newer pairs use agent/core/lease/node_lease.h.
+// The times and digests that leases rest on. agent/core/lease/node_lease.h has the safety argument.
 //
-// A lease lets a node take a pool from a partner that it cannot fence (permit `expired`). This is the argument for
-// mailbox disks. quorum_lease.h has the differences for Corosync. tests/model/lease.pml checks the argument.
-//
-// Terms
-//   bound       The owner's record says `leased`. It may run the pool only while it has a lease.
-//   armed       The partner's record says `armed` for the owner's epoch. It may take the pool when the lease expires.
-//   lease_over  lease + lease_grace + the watchdog's reset bound (ccm/wire/watchdog_layout.h). The owner publishes it.
-//
-// Invariant: when a node gets the permit `expired`, the owner has stopped the pool or has been reset.
-//
-// Protocol. A start does not wait for it. Each node makes its record durable before the other relies on it.
-//   P1. The owner commits its ownership to the mailbox disks (ownership_ballot.h).
-//   P2. It gives its watchdog a deadline (Client::fed_until), and then reads the disks (ownership_reader.h). If the
-//       read finds no claim, the lease is valid for `lease` from the start of that read.
-//   P3. It becomes bound, and then publishes that the pool is leased.
-//   P4. The partner reads that, finds the owner's decision on the same disks, and becomes armed.
-//   P5. An owner that cannot renew the lease asks the partner to cancel it. It stays bound until the partner publishes
-//       a status that has seen the request and is not armed, or until the partner is proven down.
-//   P6. A bound owner stops the pool when the lease ends. Its watchdog is not fed beyond `lease_grace` after that.
-//       After its own stall, it may use some of the time for the stop to try P2 again.
-//
-// Proof
-//   1. The claimant is armed, so the owner became bound (P3, P4).
-//   2. The claimant has not agreed to cancel, because it disarms first (P5). It has not been down, because a node
-//      disarms when it boots. So the owner is still bound.
-//   3. The owner has not acquired the pool again without a lease: a release, a consent and an answer to poison each
-//      require that the claimant is not armed.
-//   4. Both nodes use the same disks: the claimant has compared their digests and has read the owner's decision there.
-//   5. Every read that starts after the claim is committed shows it (ownership_reader.h). So the last renewal started
-//      earlier, and the lease ends at most `lease` after the commit.
-//   6. By P6, the pool is stopped or the owner is reset at most `lease_over` after the commit.
-//   7. The claimant waits that long, plus 1/kDrift because each node uses its own clock.
-//
-// Not covered. SCSI-3 reservations protect against both cases.
-//   - An owner that is suspended or paused together with its watchdog (see also ccm/container/node_init.h).
-//   - A claimant that was fenced only from the disks. That counts as proven down in P5, although it runs on and stays
-//     armed, so step 2 does not hold. The storage fence, not the lease, then keeps the disks to one writer.
+// `lease_over` is lease + lease_grace + the watchdog's reset bound (ccm/wire/watchdog_layout.h). Each node publishes
+// its own, and the partner waits that long before it takes the pools (permit `expired`).
 #pragma once
 
 #include <algorithm>

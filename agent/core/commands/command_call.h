@@ -12,7 +12,7 @@
 namespace hapair::agent {
 
 // The error says why the command is refused.
-using CommandResult = std::expected<CommandReply, std::string>;
+using CommandResult = std::expected<CommandReply, Refused>;
 
 struct CommandCall {
   const EngineState& view;

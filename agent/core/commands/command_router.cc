@@ -79,16 +79,16 @@ CommandResult dispatch(const CommandCall& call, EngineState& state, StandbyProbe
 }
 
 // Logs the pools' states with the refusal, so that `hapair why` can explain what prevented the command.
-CommandReply log_refusal(const CommandCall& call, const std::string& why) {
+CommandReply log_refusal(const CommandCall& call, const Refused& refusal) {
   const auto& [view, out, driver, now, command] = call;
-  msg::CommandRefused refused{command, why};
+  msg::CommandRefused refused{command, refusal.why};
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (command.pools.empty() || std::ranges::count(command.pools, i) != 0)
       refused.pools.emplace_back(view.config.pools[i].name, view.pools[i].state());
   }
   const std::uint64_t decision = out.new_decision();
   out.log(now, decision, refused);
-  return {false, why, decision};
+  return {.accepted = false, .text = refusal.why, .decision = decision, .retry = refusal.passes};
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ bool needs_witness(const EngineState& view, PoolIndex pool) {
          !view.inhibitions.stopped(pool);
 }
 
-std::optional<std::string> confirmation_refusal(const CommandCall& call) {
+std::optional<Refused> confirmation_refusal(const CommandCall& call) {
   const auto& [view, out, driver, now, command] = call;
   if (command.partner != view.config.partner.view()) return out.render(msg::NotThePartner{command.partner});
   if (view.inhibitions.in_standby()) return out.render(msg::Obstructed{msg::Obstacle::standby_here});
@@ -53,9 +53,9 @@ std::optional<std::string> confirmation_refusal(const CommandCall& call) {
     return out.render(msg::SilenceTooShort{silent, needed});
   if (const std::string_view evidence = life_evidence(view); !evidence.empty())
     return out.render(msg::ShowsLife{evidence});
-  if (view.signs.still_reading(now)) return out.render(msg::SignsPending{});
+  if (view.signs.still_reading(now)) return Refused(out.render(msg::SignsPending{}), true);
   if (waives_lease(call)) return std::nullopt;
-  std::optional<std::string> refusal;
+  std::optional<Refused> refusal;
   if (view.partner.proof().covers_copies()) refusal = out.render(msg::Refusal{msg::Cause::nothing_to_take_over});
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     if (view.write_holds.awaits_proof(i)) return std::nullopt;

@@ -10,10 +10,6 @@ namespace hapair::agent {
 
 namespace {
 
-bool partner_too_old(const CommandCall& call) {
-  return call.view.partner.view() && !call.view.partner.view()->extended;
-}
-
 // Returns true if the command names this node, and false if it names the partner.
 std::expected<bool, std::string> node_of(const CommandCall& call) {
   const auto& [view, out, driver, now, command] = call;
@@ -29,7 +25,7 @@ CommandResult set_directive(const CommandCall& call, DirectiveSet& directives, s
   const auto& [view, out, driver, now, command] = call;
   if (!call.names_one_pool()) return call.refuse(msg::Refusal{msg::Cause::no_such_pool});
   const PoolIndex pool = command.pools.front();
-  if (value != 0 && partner_too_old(call)) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
+  if (value != 0 && view.partner.too_old()) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
   if (value == Directive::kStopped && view.inhibitions.any_maintenance())
     return call.refuse(msg::Obstructed{msg::Obstacle::node_in_maintenance});
   const PoolMachine& machine = view.pools[pool];
@@ -55,7 +51,7 @@ CommandResult move_pool(const CommandCall& call, DirectiveSet& directives, Fence
   const PoolIndex pool = command.pools.front();
   const auto here = node_of(call);
   if (!here) return std::unexpected(here.error());
-  if (partner_too_old(call)) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
+  if (view.partner.too_old()) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
   if (view.inhibitions.any_maintenance()) return call.refuse(msg::Obstructed{msg::Obstacle::node_in_maintenance});
   if (view.inhibitions.stopped(pool)) return call.refuse(pool, msg::Obstructed{msg::Obstacle::pool_stopped});
   const bool served_there =
@@ -75,7 +71,7 @@ CommandResult set_standby(const CommandCall& call, DirectiveSet& directives, boo
   const auto here = node_of(call);
   if (!here) return std::unexpected(here.error());
   const StandbyDirectives& current = view.store.wanted().standby;
-  if (on && partner_too_old(call)) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
+  if (on && view.partner.too_old()) return call.refuse(msg::Obstructed{msg::Obstacle::partner_too_old});
   if (on && view.inhibitions.any_maintenance()) return call.refuse(msg::Obstructed{msg::Obstacle::node_in_maintenance});
   if (on && (*here ? current.partner : current.own).has(Directive::kStandby))
     return call.refuse(msg::Obstructed{msg::Obstacle::both_in_standby});

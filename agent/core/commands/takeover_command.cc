@@ -43,6 +43,7 @@ std::optional<msg::Obstacle> obstacle_to(const CommandCall& call, PoolIndex pool
   if (view.inhibitions.stopped(pool)) return msg::Obstacle::pool_stopped;
   if (view.inhibitions.directed(pool, Directive::kMaintenance)) return msg::Obstacle::pool_in_maintenance;
   if (view.inhibitions.in_standby()) return msg::Obstacle::standby_here;
+  if (view.partner.too_old() && view.partner.responds() && !command.force) return msg::Obstacle::partner_too_old;
   const bool planned =
       !command.force && view.partner.responds() && view.partner.view() && may_run(*view.partner.pool(pool));
   if (planned && command.kind == OperatorCommand::Kind::takeover &&
@@ -109,7 +110,8 @@ CommandResult take_over(const CommandCall& call, FenceCoordinator& fence) {
   if (chosen.empty()) return call.refuse(msg::Refusal{msg::Cause::serves_everything});
   for (const PoolIndex pool : chosen) {
     if (pool >= view.pools.size()) return call.refuse(msg::Refusal{msg::Cause::no_such_pool});
-    if (const auto obstacle = obstacle_to(call, pool)) return call.refuse(pool, msg::Obstructed{*obstacle});
+    if (const auto obstacle = obstacle_to(call, pool))
+      return std::unexpected(Refused(out.render(pool, msg::Obstructed{*obstacle}), passes(*obstacle)));
     if (auto why = takeover_refusal(call, pool, command.force)) return std::unexpected(std::move(*why));
   }
   const std::uint64_t decision = out.new_decision();

@@ -23,7 +23,7 @@ PoolEvent event_of(ProofSource source) {
 
 bool ClaimDriver::resume_kept(Instant now, PoolIndex pool) {
   if (view_.partner.responds() || view_.partner.verdict() == Verdict::unknown ||
-      !view_.placement().decides_takeovers() || view_.inhibitions.in_maintenance(pool) || view_.store.leased(pool) ||
+      !view_.placement().decides_takeovers() || view_.inhibitions.in_maintenance(pool) ||
       !view_.node_lease.allows_permit(now, pool))
     return false;
   std::optional<TakeoverPermit> permit = view_.ownership.kept_permit(pool);
@@ -97,8 +97,7 @@ bool ClaimDriver::takes_over(PoolIndex pool) const {
 }
 
 void ClaimDriver::refuse_unprovable(Instant now, PoolIndex pool) {
-  const PoolDurable& record = view_.store.durable(pool);
-  const bool armed = (record.armed.value() != 0 && record.armed == record.epoch) || view_.store.durable().pair.armed;
+  const bool armed = view_.store.durable().pair.armed.has_value();
   const msg::NoProof cause{armed && view_.basis.digest() == 0, view_.source().partner_keeps_lease(),
                            view_.basis.problem()};
   driver_.refuse_takeover(pool);
@@ -112,11 +111,8 @@ bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
   if (!view_.fence.in_flight() && !view_.placement().claim_holds(now, pool) &&
       driver_.fire(now, pool, PoolEvent::partner_back))
     return true;
-  if (auto permit = view_.source().expiry_permit(now, pool)) {
-    return driver_.fire(now, pool, Trigger{PoolEvent::lease_expired, machine.decision(), std::move(permit)});
-  }
   // A partner that has been heard since is not proven down, but it cannot have got a pool that was claimed.
-  if (const auto expiry = view_.source().node_expiry(now, pool); expiry && view_.proof_for(pool) == nullptr) {
+  if (const auto expiry = view_.source().expiry(now, pool); expiry && view_.proof_for(pool) == nullptr) {
     if (take(now, pool, {ProofSource::lease, ProofScope::pools, now, expiry->text})) return true;
   }
   // During a shutdown, give the claim up instead of waiting for the mailbox disks or a turn to fence.

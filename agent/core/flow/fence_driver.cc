@@ -107,7 +107,7 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
 }
 
 void FenceDriver::refuse_at_limit(Instant now, PoolIndex pool) {
-  if (view_.partner_leases.expiry_possible(pool)) {
+  if (view_.partner_leases.armed()) {
     driver_.set_fence_failed(pool, true);
     return;
   }
@@ -202,7 +202,7 @@ void FenceDriver::end_round(Instant now, const FenceReport& report) {
 
 // Stops fencing for this pool until the backoff ends.
 void FenceDriver::give_up(Instant now, PoolIndex pool) {
-  if (view_.partner_leases.expiry_possible(pool)) {
+  if (view_.partner_leases.armed()) {
     driver_.set_fence_failed(pool, true);
     return out_.log(now, pool, view_.pools[pool].decision(), msg::LeaseAwaited{});
   }

@@ -21,7 +21,7 @@ std::optional<msg::LeaseLost> LeaseDriver::loss(Instant now, PoolIndex pool) con
   const bool lapsed = runs && now >= lease.end_of(pool) && !lease.freezes(now, pool);
   if (!lapsed && !leaves && !lease.lost(now, pool)) return std::nullopt;
   const bool taken = view_.ownership.partner_took(pool);
-  return msg::LeaseLost{problem(now, pool), lease.revoked() || taken, taken,
+  return msg::LeaseLost{problem(now), lease.revoked() || taken, taken,
                         machine.anything_runs() ? std::optional(view_.config.policy.lease_stop) : std::nullopt};
 }
 
@@ -36,20 +36,20 @@ void LeaseDriver::run(Instant now) {
 void LeaseDriver::bar_addresses(Instant now, PoolIndex pool) {
   const bool barred = view_.pools[pool].in(PoolState::serving) && view_.node_lease.freezes(now, pool);
   if (barred == view_.pools[pool].sequence().addresses_barred()) return;
-  if (barred) out_.log(now, pool, view_.partner.decision(), msg::LeaseSuspended{problem(now, pool)});
+  if (barred) out_.log(now, pool, view_.partner.decision(), msg::LeaseSuspended{problem(now)});
   driver_.run_sequence(now, pool, [&](PoolSequence& sequence) { return sequence.bar_addresses(now, barred); });
 }
 
-msg::LeaseProblem LeaseDriver::problem(Instant now, PoolIndex pool) const {
+msg::LeaseProblem LeaseDriver::problem(Instant now) const {
   if (view_.basis.enabled() && !view_.basis.has_watchdog()) return {LeaseCause::no_watchdog};
   const LeaseCause cause = view_.agreement.withdrawn().value_or(LeaseCause::not_renewed);
   // Other times in the configuration keep no lease from being renewed.
   const std::optional<LeaseTerms>& promised = view_.store.wanted().pair.bound;
-  const bool only_overdue = cause == LeaseCause::terms_changed && promised && view_.node_lease.in_use() &&
+  const bool only_overdue = cause == LeaseCause::terms_changed && promised && view_.basis.enabled() &&
                             view_.basis.applied_terms().within(*promised) &&
                             !other_mailbox(promised->arbiter, view_.basis.digest()) &&
                             now >= view_.node_lease.overdue_at();
-  return cause == LeaseCause::not_renewed || only_overdue ? view_.source().renewal_problem(now, pool)
+  return cause == LeaseCause::not_renewed || only_overdue ? view_.source().renewal_problem(now)
                                                           : msg::LeaseProblem{cause};
 }
 
@@ -62,12 +62,12 @@ void LeaseDriver::log_state(Instant now, PoolIndex pool) {
       out_.log(now, pool, 0, msg::LeaseStarted{view_.source().takeover_wait()});
   } else if (logged == Logged::started) {
     logged = Logged::given_up;
-    if (view_.node_lease.binds(pool)) out_.log(now, pool, 0, msg::LeaseGivenUp{problem(now, pool)});
+    if (view_.node_lease.binds(pool)) out_.log(now, pool, 0, msg::LeaseGivenUp{problem(now)});
   } else if (const auto at = absence_at(pool); at && now >= *at) {
     logged = Logged::absent;
     const std::optional<msg::LeaseProblem> disagreement =
         view_.basis.has_watchdog() ? view_.source().agreement_problem() : std::nullopt;
-    out_.log(now, pool, 0, msg::NoLease{disagreement.value_or(problem(now, pool))});
+    out_.log(now, pool, 0, msg::NoLease{disagreement.value_or(problem(now))});
   }
 }
 
@@ -75,7 +75,7 @@ void LeaseDriver::log_state(Instant now, PoolIndex pool) {
 // itself.
 std::optional<Instant> LeaseDriver::absence_at(PoolIndex pool) const {
   const PartnerTracker& partner = view_.partner;
-  if (!view_.node_lease.in_use() || logged_[pool] == Logged::started || logged_[pool] == Logged::absent ||
+  if (!view_.basis.enabled() || logged_[pool] == Logged::started || logged_[pool] == Logged::absent ||
       !view_.pools[pool].in(PoolState::serving) || !partner.healthy() || !partner.view() || partner.view()->leaving ||
       (view_.lifecycle.last_step() >= view_.node_lease.overdue_at() && view_.basis.problem().empty()))
     return std::nullopt;

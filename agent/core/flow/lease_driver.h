@@ -26,7 +26,7 @@ class LeaseDriver {
   void log_state(Instant now, PoolIndex pool);
   void log_exit(Instant now);
   [[nodiscard]] std::optional<Instant> absence_at(PoolIndex pool) const;
-  [[nodiscard]] msg::LeaseProblem problem(Instant now, PoolIndex pool) const;
+  [[nodiscard]] msg::LeaseProblem problem(Instant now) const;
 
   const EngineState& view_;
   Outbox& out_;

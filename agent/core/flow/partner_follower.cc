@@ -28,7 +28,7 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
   if (ownership_.partner_runs_above(pool)) {
     if (yield_to_newer_owner(now, pool)) return true;
   } else if (machine.in(PoolState::serving)) {
-    raise_epoch(now, pool);
+    raise_epoch(pool);
   } else if (machine.in(PoolState::released)) {
     raise_offer(pool);
   }
@@ -37,7 +37,6 @@ bool PartnerFollower::follow(Instant now, PoolIndex pool) {
 }
 
 // Stores the comparison, because Pacemaker may promote the pool after hapaird restarts without the partner's status.
-// Without Pacemaker the field is cleared, so that hapair 0.2.0 can read the record.
 void PartnerFollower::note_agreed_usage(PoolIndex pool) {
   const std::uint16_t agreed =
       view_.placement().decides_takeovers()
@@ -74,11 +73,10 @@ bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
 
 // If this node once lost its ownership record, the partner may remember a higher epoch. This node serves the pool with
 // a valid permit, so it raises its epoch above the partner's.
-void PartnerFollower::raise_epoch(Instant now, PoolIndex pool) {
+void PartnerFollower::raise_epoch(PoolIndex pool) {
   const PartnerPool& theirs = *view_.partner.pool(pool);
   const Epoch mine = store_.wanted(pool).epoch;
   if (theirs.epoch < mine || (theirs.epoch == mine && theirs.owner != PoolOwner::publisher)) return;
-  if (store_.leased(pool)) return leases_.give_up(now, pool, {msg::LeaseCause::epoch_behind});
   store_.edit(pool).epoch = theirs.epoch.next();
 }
 

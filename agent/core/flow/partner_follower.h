@@ -11,8 +11,8 @@ namespace hapair::agent {
 class PartnerFollower {
  public:
   PartnerFollower(const EngineState& view, Outbox& out, OwnershipStore& store, PartnerOwnership& ownership,
-                  LeaseManager& leases, PlannedMoves& moves, PoolDriver& driver)
-      : view_(view), out_(out), store_(store), ownership_(ownership), leases_(leases), moves_(moves), driver_(driver) {}
+                  PlannedMoves& moves, PoolDriver& driver)
+      : view_(view), out_(out), store_(store), ownership_(ownership), moves_(moves), driver_(driver) {}
 
   // Returns true if the pool's state changed.
   bool follow(Instant now, PoolIndex pool);
@@ -22,7 +22,7 @@ class PartnerFollower {
   void note_agreed_usage(PoolIndex pool);
   void log_failed_stop(Instant now, PoolIndex pool);
   bool yield_to_newer_owner(Instant now, PoolIndex pool);
-  void raise_epoch(Instant now, PoolIndex pool);
+  void raise_epoch(PoolIndex pool);
   void raise_offer(PoolIndex pool);
   bool negotiate(Instant now, PoolIndex pool);
 
@@ -30,7 +30,6 @@ class PartnerFollower {
   Outbox& out_;
   OwnershipStore& store_;
   PartnerOwnership& ownership_;
-  LeaseManager& leases_;
   PlannedMoves& moves_;
   PoolDriver& driver_;
   std::vector<bool> failure_logged_ = std::vector<bool>(view_.pools.size());

@@ -32,8 +32,6 @@ void PoisonHandler::obey(Instant now) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     const PoolMachine& pool = view_.pools[i];
     store_.give_up(i);
-    // Stop relying on the partner's lease: after this answer, the partner may start the pool without one.
-    store_.disarm(i);
     driver_.stop_for_poison(i);
     if (pool.held_back() || pool.awaits_lease() || pool.awaits_retry()) driver_.probe(now, i);
     if (pool.in(PoolState::failed)) {
@@ -66,7 +64,7 @@ bool PoisonHandler::given_up(PoolIndex pool) const {
   if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
   if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
   const PoolDurable& record = store_.durable(pool);
-  return !record.held && !store_.wanted(pool).held && record.claim.value() == 0 && record.armed.value() == 0;
+  return !record.held && !store_.wanted(pool).held && record.claim.value() == 0;
 }
 
 }  // namespace hapair::agent

@@ -24,19 +24,19 @@ void PoolChanger::begin(Instant now, const ChangePools& request) {
       targets_.push_back({i, *next, std::move(change)});
     }
   }
-  if (std::string problem = obstacle(); !problem.empty()) return out_.send(PoolsChanged{std::move(problem)});
+  if (const Refused found = obstacle(); !found.why.empty()) return out_.send(PoolsChanged{found.why, found.passes});
   phase_ = Phase::stopping;
   swapped_ = false;
   for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, true);
   retire(now);
 }
 
-std::string PoolChanger::obstacle() const {
+Refused PoolChanger::obstacle() const {
   if (!view_.lifecycle.active() || view_.lifecycle.shutting_down()) return text(0, ChangeObstacle::shutdown);
   for (const Target& target : targets_) {
     const PoolMachine& pool = view_.pools[target.pool];
     if (!pool.sequence().can_retire(target.change))
-      return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
+      return {text(target.pool, ChangeObstacle::busy, text_of(pool.state())), true};
   }
   for (const PoolIndex pool : removed_) {
     if (!view_.placement().decides_takeovers() &&
@@ -47,7 +47,7 @@ std::string PoolChanger::obstacle() const {
 }
 
 // A reload must not remove storage that is in use here, or start a resource that the partner may still hold.
-std::string PoolChanger::storage_obstacle() const {
+Refused PoolChanger::storage_obstacle() const {
   const auto in_use = [this](PoolIndex pool) {
     return text(pool, ChangeObstacle::action_failed,
                 out_.render(msg::StorageNotFreed{view_.pools[pool].storage().holder()}));
@@ -55,7 +55,7 @@ std::string PoolChanger::storage_obstacle() const {
   for (const Target& target : targets_) {
     const PoolMachine& pool = view_.pools[target.pool];
     const bool serving = pool.in(PoolState::serving);
-    if (pool.storage().awaited()) return text(target.pool, ChangeObstacle::busy, text_of(pool.state()));
+    if (pool.storage().awaited()) return {text(target.pool, ChangeObstacle::busy, text_of(pool.state())), true};
     if (target.change.drops() && pool.storage().in_use() && !serving) return in_use(target.pool);
     if (!serving || !target.change.starts()) continue;
     if (const auto other = PoolOverlap{config_, partner_, view_.pools}.against_reload(target.pool, request_))
@@ -70,8 +70,9 @@ std::string PoolChanger::storage_obstacle() const {
 bool PoolChanger::advance(Instant now) {
   if (phase_ == Phase::idle) return false;
   if (phase_ == Phase::starting) return follow_starts(now);
-  if (std::string problem = interruption(); !problem.empty()) {
-    finish(now, phase_ == Phase::undoing ? problem_ + "; then " + problem : std::move(problem));
+  if (Refused problem = interruption(); !problem.why.empty()) {
+    if (phase_ == Phase::undoing) problem.why = problem_ + "; then " + problem.why;
+    finish(now, problem);
     return true;
   }
   if (!ready_to_swap()) return false;
@@ -84,7 +85,7 @@ bool PoolChanger::advance(Instant now) {
   return true;
 }
 
-std::string PoolChanger::interruption() const {
+Refused PoolChanger::interruption() const {
   for (const Target& target : targets_) {
     const PoolMachine& pool = view_.pools[target.pool];
     if (pool.sequence().stop_refused())
@@ -125,7 +126,6 @@ bool PoolChanger::ready_to_swap() {
 bool PoolChanger::has_left(PoolIndex pool) {
   if (!view_.pools[pool].in(PoolState::unsettled, PoolState::elsewhere)) return false;
   if (view_.pools[pool].storage().pending(StorageCheck::Purpose::consent)) return false;
-  if (store_.wanted(pool).leased) store_.edit(pool).leased = false;
   store_.give_up(pool);
   return !store_.in_any_version(pool, [](const PoolDurable& record) { return record.held || record.leased; });
 }
@@ -183,14 +183,14 @@ void PoolChanger::swap(Instant now) {
 }
 
 // The removed pools stay stopped if the new configuration is in force, because the daemon then restarts without them.
-void PoolChanger::finish(Instant now, std::string problem) {
+void PoolChanger::finish(Instant now, const Refused& problem) {
   for (const Target& target : targets_) {
     driver_.run_sequence(now, target.pool, [now](PoolSequence& sequence) { return sequence.resume(now); });
   }
   for (const PoolIndex pool : removed_) inhibitions_.set_removing(pool, swapped_);
   if (swapped_) publish_digests(now);
   phase_ = Phase::idle;
-  out_.send(PoolsChanged{std::move(problem)});
+  out_.send(PoolsChanged{problem.why, problem.passes});
 }
 
 // Publish only at the end. The partner may then start a resource that left a pool, so an undo is no longer safe.

@@ -43,15 +43,15 @@ class PoolChanger {
     bool checked = false;  // a check of the removed storage has begun
   };
 
-  [[nodiscard]] std::string obstacle() const;
-  [[nodiscard]] std::string storage_obstacle() const;
-  [[nodiscard]] std::string interruption() const;
+  [[nodiscard]] Refused obstacle() const;
+  [[nodiscard]] Refused storage_obstacle() const;
+  [[nodiscard]] Refused interruption() const;
   [[nodiscard]] bool ready_to_swap();
   [[nodiscard]] bool has_left(PoolIndex pool);
   bool follow_starts(Instant now);
   void retire(Instant now);
   void swap(Instant now);
-  void finish(Instant now, std::string problem);
+  void finish(Instant now, const Refused& problem);
   void publish_digests(Instant now);
   [[nodiscard]] std::string text(PoolIndex pool, msg::ChangeObstacle obstacle, std::string_view detail = {}) const;
 

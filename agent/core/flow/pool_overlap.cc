@@ -5,34 +5,29 @@
 namespace hapair::agent {
 namespace {
 
-// Whether the pool has the same disks and addresses on the partner. 0.2.0 publishes only a digest of the whole pool,
-// and 0.1.0 only a hash of all pools.
-bool partner_has(const PartnerView& view, PoolIndex pool, const PoolPlan& plan, std::uint64_t config_hash) {
-  if (const auto& full = view.pools[pool].full_digests; full && full->usage != plan.full_digests.usage) return false;
-  if (view.pools[pool].usage_digest != 0) return view.pools[pool].usage_digest == plan.usage_digest;
-  return view.extended ? view.pools[pool].digest == plan.digest : view.config_hash == config_hash;
+// Whether the pool has the same disks and addresses on the partner.
+bool partner_has(const PartnerView& view, PoolIndex pool, const PoolPlan& plan) {
+  return view.pools[pool].configured && view.pools[pool].full_digests.usage == plan.full_digests.usage;
 }
 
 bool partner_will_have(const PartnerView& view, PoolIndex pool, const PoolName& name, const ChangePools& request) {
   const auto next = std::ranges::find(request.pools, name, &PoolPlan::name);
-  if (next != request.pools.end()) return partner_has(view, pool, *next, request.shared_config_hash);
-  return !view.extended && view.config_hash == request.shared_config_hash;
+  return next != request.pools.end() && partner_has(view, pool, *next);
 }
 
 }  // namespace
 
 std::uint16_t PoolOverlap::agreed_usage(PoolIndex pool) const {
   const PoolPlan& plan = config.pools[pool];
-  return partner_has(*partner.view(), pool, plan, config.shared_config_hash) ? plan.usage_digest : kUsageDiffers;
+  return partner_has(*partner.view(), pool, plan) ? plan.usage_digest : kUsageDiffers;
 }
 
 std::optional<std::string> PoolOverlap::against_start(PoolIndex pool) const {
   const std::optional<PartnerView>& view = partner.view();
-  if (!view || partner_has(*view, pool, config.pools[pool], config.shared_config_hash)) return std::nullopt;
+  if (!view || partner_has(*view, pool, config.pools[pool])) return std::nullopt;
   for (PoolIndex other = 0; other < pools.size(); ++other) {
     const PoolPlan& plan = config.pools[other];
-    if (other == pool || pools[other].held_here() || partner_has(*view, other, plan, config.shared_config_hash))
-      continue;
+    if (other == pool || pools[other].held_here() || partner_has(*view, other, plan)) continue;
     const PartnerPool& theirs = view->pools[other];
     // If each node is about to start one of the two pools, the pool whose name sorts first has priority.
     const bool about_to_start = theirs.state == PoolState::asking || pools[other].in(PoolState::released);
@@ -52,7 +47,7 @@ std::optional<std::string> PoolOverlap::against_reload(PoolIndex pool, const Cha
     if (other == pool || pools[other].held_here()) continue;
     const bool takes_from_it = std::ranges::count(request.moves, ChangePools::Move{plan.name, name}) > 0;
     const bool changed_there = view && (partner.lacks(other) || partner_will_have(*view, other, plan.name, request));
-    const bool as_before = !view || partner_has(*view, other, plan, config.shared_config_hash);
+    const bool as_before = !view || partner_has(*view, other, plan);
     if (view && view->reloading && !partner.responds()) return plan.name.text();
     if (takes_from_it ? !changed_there || !partner.responds() : !changed_there && !as_before) return plan.name.text();
   }

@@ -21,7 +21,7 @@ void ProofKeeper::give_up_kept() {
 }
 
 void ProofKeeper::update(Instant now) {
-  note_partners_rules();
+  note_tested_signs();
   const std::optional<DownProof>& proof = partner_.proof().get();
   if (proof && view_.signs.refutes(*proof)) partner_.proof().on_return(now);
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -30,15 +30,16 @@ void ProofKeeper::update(Instant now) {
     if (store_.kept(i) && theirs != nullptr &&
         (theirs->request == PoolRequest::answer || view_.ownership.partner_took(i)))
       store_.give_up(i);
-    const std::optional<LeaseExpiry> expiry = view_.source().node_expiry(now, i);
+    const std::optional<LeaseExpiry> expiry = view_.source().expiry(now, i);
     if (expiry && !partner_.proven_down() && partner_.heard_at() < expiry->began &&
         view_.node_lease.allows_permit(now, i))
       partner_.prove_down({ProofSource::lease, ProofScope::pools, now, expiry->text}, now);
   }
 }
 
-void ProofKeeper::note_partners_rules() {
+void ProofKeeper::note_tested_signs() {
   const std::optional<PartnerView>& theirs = partner_.view();
+  if (partner_.too_old() && store_.wanted().pair.signs_tested) store_.edit_pair().signs_tested = false;
   if (!theirs) return;
   bool reserved_pool_served = false;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -46,8 +47,7 @@ void ProofKeeper::note_partners_rules() {
                             (view_.pools[i].in(PoolState::serving) || theirs->pools[i].state == PoolState::serving);
   }
   const PairRecord& pair = store_.wanted().pair;
-  const bool tested = theirs->has_extension && (pair.signs_tested || (view_.signs.agreed() && reserved_pool_served));
-  if (pair.same_rules != theirs->has_extension) store_.edit_pair().same_rules = theirs->has_extension;
+  const bool tested = pair.signs_tested || (view_.signs.agreed() && reserved_pool_served);
   if (pair.signs_tested != tested) store_.edit_pair().signs_tested = tested;
 }
 

@@ -23,7 +23,7 @@ class ProofKeeper {
   void save();
 
  private:
-  void note_partners_rules();
+  void note_tested_signs();
   void give_up_kept();
 
   const EngineState& view_;

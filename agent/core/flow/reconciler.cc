@@ -69,12 +69,11 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
   const bool may_start = view_.node_lease.allows_start(now, pool);
   const bool written = view_.pools[pool].in(PoolState::acquiring) && !view_.pools[pool].awaits_write();
   if (written && may_start) return driver_.fire(now, pool, PoolEvent::durable);
-  if (view_.pools[pool].awaits_lease() && !leases_.expired(now, pool) && may_start) {
+  if (view_.pools[pool].awaits_lease() && may_start) {
     driver_.probe(now, pool);
     return true;
   }
-  std::optional<msg::LeaseLost> loss = node_lease_.loss(now, pool);
-  if (!loss) loss = leases_.take_loss(now, pool);
+  const std::optional<msg::LeaseLost> loss = node_lease_.loss(now, pool);
   if (!loss) return false;
   const std::uint64_t decision = out_.next_decision();
   const bool stop_begins = driver_.fire(now, pool, Trigger{PoolEvent::lease_lost, decision});
@@ -136,15 +135,15 @@ bool Reconciler::claim_holds(PoolIndex pool) const {
          view_.proof_for(pool) == nullptr && !doubts_this_node(view_.rules.decide(view_.lifecycle.last_step(), pool));
 }
 
-std::optional<Instant> Reconciler::poll_leases(Instant now) {
+void Reconciler::poll_leases(Instant now) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) leases_.poll_pool(now, i, claim_holds(i));
-  return leases_.poll_node(now);
+  leases_.poll_node(now);
 }
 
 void Reconciler::add_wakeups(Wakeup& wakeup) const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     view_.pools[i].add_wakeups(wakeup);
-    leases_.add_wakeups(wakeup, i, claim_holds(i));
+    leases_.add_wakeups(wakeup, i);
     follower_.add_wakeups(wakeup, i);
     claims_.add_wakeups(wakeup, i);
     if (!moves_.pending(i)) wakeup.at(moves_.giveback_at(i));

@@ -15,7 +15,7 @@ namespace hapair::agent {
 
 class Reconciler {
  public:
-  Reconciler(const EngineState& view, Outbox& out, LeaseManager& leases, Placement& placement, PlannedMoves& moves,
+  Reconciler(const EngineState& view, Outbox& out, LeaseSource& leases, Placement& placement, PlannedMoves& moves,
              PoolDriver& driver, PartnerFollower& follower, StopRecovery& stops)
       : view_(view),
         out_(out),
@@ -27,8 +27,8 @@ class Reconciler {
         stops_(stops) {}
 
   void reconcile(Instant now);
-  // Called after fencing has been settled. Returns the deadline that an older partner's leases set for the watchdog.
-  std::optional<Instant> poll_leases(Instant now);
+  // Called after fencing has been settled.
+  void poll_leases(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 
  private:
@@ -44,7 +44,7 @@ class Reconciler {
 
   const EngineState& view_;
   Outbox& out_;
-  LeaseManager& leases_;
+  LeaseSource& leases_;
   Placement& placement_;
   PlannedMoves& moves_;
   PoolDriver& driver_;

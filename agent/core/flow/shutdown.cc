@@ -36,9 +36,7 @@ bool Shutdown::may_exit() const {
   if (!lifecycle_.shutting_down()) return false;
   if (!lifecycle_.active()) return true;
   if (!view_.store.flushed() && !view_.store.failing()) return false;
-  if (poisoning_.busy() || view_.leases.delays_exit(lifecycle_.last_step()) ||
-      view_.agreement.delays_exit(lifecycle_.last_step()))
-    return false;
+  if (poisoning_.busy() || view_.agreement.delays_exit(lifecycle_.last_step())) return false;
   if (!view_.inhibitions.hands_over()) return true;
   // A partner that is busy with one pool may miss a heartbeat, and would then never see the release of the next.
   const bool briefly_silent =

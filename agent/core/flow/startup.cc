@@ -58,7 +58,9 @@ void start_engine(EngineState& state, PoolDriver& driver, Instant now, const Sta
                state.out.render(msg::LeasedPoolMissing{loaded.error().view()}), msg::Waiting::configuration_repair);
     return state.out.log(now, decision, msg::PoolDropped{loaded.error().view()});
   }
-  if (!event.durable) state.leases.assume_unknown_past();
+  for (PoolIndex i = 0; i < state.pools.size(); ++i) {
+    if (!event.durable || state.store.wanted(i).leased) state.node_lease.assume_unknown_promise(i);
+  }
   if (!state.placement().supports(OperatorCommand::Kind::inhibit)) {
     state.inhibitions.clear(now);
     state.directives.clear();
@@ -78,7 +80,7 @@ std::uint64_t discard_record(EngineState& state, PoolDriver& driver, Instant now
   state.out.log(now, decision, msg::RecordDiscarded{by, state.lifecycle.offline_reason()});
   state.lifecycle.set_offline(Lifecycle::Offline::no, {});
   state.out.send(DiscardRecord{});
-  state.leases.assume_unknown_past();
+  for (PoolIndex i = 0; i < state.pools.size(); ++i) state.node_lease.assume_unknown_promise(i);
   probe_all(state, driver, now, decision);
   return decision;
 }

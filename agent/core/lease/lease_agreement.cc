@@ -20,6 +20,8 @@ void LeaseAgreement::update(Instant now) {
 void LeaseAgreement::follow_offer() {
   const std::optional<PartnerView>& theirs = view_.partner.view();
   const std::optional<LeaseTerms>& armed = store_.wanted().pair.armed;
+  // An older release keeps no node lease.
+  if (armed && view_.partner.too_old()) store_.edit_pair().armed.reset();
   if (!theirs) return;
   const bool not_shared = view_.partner.healthy() && basis_.sharing() == MailboxSeen::Sharing::not_shown;
   if (!theirs->lease.offered || not_shared) {
@@ -61,7 +63,7 @@ void LeaseAgreement::review_promise(Instant now) {
 std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
   const std::optional<PartnerView>& theirs = view_.partner.view();
   const std::optional<LeaseTerms>& terms = store_.wanted().pair.bound;
-  if (!lease_.in_use()) return LeaseCause::terms_changed;
+  if (!basis_.enabled()) return LeaseCause::terms_changed;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (left_running(i)) return LeaseCause::hapaird_stopping;
   }
@@ -98,7 +100,7 @@ bool LeaseAgreement::partner_has_cancelled() const {
     // Only the watchdog can end a stop that is blocked because the partner has the only current copy.
     if (lease_.covered(i) && view_.copies.held(i) && theirs->pools[i].copy.state == CopyState::sole) return false;
   }
-  return view_.partner.has_seen(theirs->has_extension ? withdrawn_serial_ : 0);
+  return view_.partner.has_seen(withdrawn_serial_);
 }
 
 PublishedLease LeaseAgreement::published() const {

@@ -69,10 +69,4 @@ std::chrono::milliseconds LeaseBasis::lease_over() const {
   return std::chrono::ceil<std::chrono::milliseconds>(configured_feeding() + preconditions_.bound);
 }
 
-bool LeaseBasis::keeps_promise(PoolIndex pool) const {
-  const PoolDurable& record = store_.wanted(pool);
-  return !store_.leased(pool) ||
-         (lease_over() <= record.lease_over && same_mailbox(record.mailbox, preconditions_.mailbox));
-}
-
 }  // namespace hapair::agent

@@ -53,8 +53,6 @@ class LeaseBasis {
   [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }
   // The deadline that an earlier hapaird set.
   [[nodiscard]] std::optional<Instant> inherited_deadline() const { return inherited_; }
-  // True if the configuration still matches the lease time and arbiter that the partner was promised.
-  [[nodiscard]] bool keeps_promise(PoolIndex pool) const;
 
  private:
   [[nodiscard]] Duration configured_duration() const;

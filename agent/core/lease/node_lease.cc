@@ -168,10 +168,17 @@ void NodeLease::update_cover(Instant now) {
     Entry& entry = entries_[i];
     entry.linked_since = view_.copies.own(i).linked ? std::optional(entry.linked_since.value_or(now)) : std::nullopt;
     entry.covered = needs_cover(now, i) && (entry.covered || valid(now, i));
+    if (view_.pools[i].may_run()) continue;
+    entry.unknown_promise = false;
+    if (store_.wanted(i).leased) store_.edit(i).leased = false;
   }
 }
 
 bool NodeLease::covers_any() const { return std::ranges::any_of(entries_, &Entry::covered); }
+
+std::optional<Instant> NodeLease::inherited_deadline() const {
+  return std::ranges::any_of(entries_, &Entry::unknown_promise) ? basis_.inherited_deadline() : std::nullopt;
+}
 
 std::optional<Instant> NodeLease::watchdog_deadline() const {
   if (!covers_any()) return std::nullopt;
@@ -179,7 +186,7 @@ std::optional<Instant> NodeLease::watchdog_deadline() const {
 }
 
 void NodeLease::add_wakeups(Wakeup& wakeup) const {
-  if (!in_use() && !bound()) return;
+  if (!basis_.enabled() && !bound()) return;
   wakeup.if_ahead(overdue_at());
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (!binds(i) || !possesses(i)) continue;

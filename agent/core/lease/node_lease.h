@@ -1,5 +1,4 @@
-// This node's lease, which covers all of its pools. Nodes of 0.5.0 and later use it. The leases of single ownerships
-// (agent/core/older) remain for older partners. tests/model/node_lease.pml checks the argument.
+// This node's lease, which covers all of its pools. tests/model/node_lease.pml checks the argument.
 //
 // Terms
 //   bound    This node has promised to run pools only under its lease. The partner is then *armed*
@@ -13,10 +12,11 @@
 //
 // Rules
 //   L1. A check of the arbiter that shows nothing against this node renews the lease for `lease` from the start of the
-//   check. L2. A bound node starts a pool only under a valid lease, and after the watchdog has a deadline. L3. When the
-//   lease ends, it stops its pools, or the watchdog resets it. L4. After a revocation it gives up every pool and its
-//   stored proof. Only then does it renew the lease. L5. A release or a consent then counts only if the partner has
-//   seen this node's status since. The partner has
+//       check.
+//   L2. A bound node starts a pool only under a valid lease, and after the watchdog has a deadline.
+//   L3. When the lease ends, it stops its pools, or the watchdog resets it.
+//   L4. After a revocation it gives up every pool and its stored proof. Only then does it renew the lease.
+//   L5. A release or a consent then counts only if the partner has seen this node's status since. The partner has
 //       dropped its own proof by then.
 //
 // Exceptions
@@ -27,7 +27,8 @@
 //   - With a witness, a replicated pool without a link cannot write (witness_ballots.h). At a lapse it only takes its
 //     addresses down, because a stop would block.
 //
-// Not covered: the cases in agent/core/arbiter/lease.h.
+// Not covered: a node that is suspended or paused together with its watchdog (see also ccm/container/node_init.h).
+// SCSI-3 reservations protect against that.
 #pragma once
 
 #include <cstdint>
@@ -53,12 +54,13 @@ class NodeLease {
   void on_partners_claim(Instant now, std::uint64_t instance);
   // Called before the pools are reconciled. Carries out L4.
   void follow_revocation(Instant now);
+  // The ownership record does not say what an earlier hapaird has promised for this pool, or names a promise that this
+  // release cannot keep. The watchdog keeps that hapaird's deadline until the pool has stopped.
+  void assume_unknown_promise(PoolIndex pool) { entries_[pool].unknown_promise = true; }
   // Called after the pools are reconciled.
   void update_cover(Instant now);
   void add_wakeups(Wakeup& wakeup) const;
 
-  // Both nodes use node leases.
-  [[nodiscard]] bool in_use() const { return basis_.enabled() && store_.wanted().pair.same_rules; }
   [[nodiscard]] bool bound() const { return store_.wanted().pair.bound.has_value(); }
   [[nodiscard]] bool waived() const { return partner_.proof().get() && partner_.proof().get()->waives_lease; }
   [[nodiscard]] bool binds(PoolIndex pool) const;
@@ -85,12 +87,15 @@ class NodeLease {
   [[nodiscard]] bool awaits_acknowledgment() const { return bound() && !partner_.has_seen(began_serial_); }
   [[nodiscard]] bool covered(PoolIndex pool) const { return entries_[pool].covered; }
   [[nodiscard]] bool covers_any() const;
+  // Empty unless a pool with an unknown promise may still run.
+  [[nodiscard]] std::optional<Instant> inherited_deadline() const;
   // Empty if no pool is covered.
   [[nodiscard]] std::optional<Instant> watchdog_deadline() const;
 
  private:
   struct Entry {
     bool covered = true;  // until its probe has shown otherwise
+    bool unknown_promise = false;
     std::optional<Instant> linked_since;
   };
 

@@ -60,7 +60,7 @@ void NodeSlot::log_outage(Instant now, std::optional<BallotOutcome::Kind> kind) 
 // A committed claim stops even an owner that was only briefly silent. So it waits for the silence timeout, also after
 // an outage that may have hidden both the disks and the partner.
 std::optional<Instant> NodeSlot::claim_at() const {
-  if (committed_ || !theirs_.node_armed() || lease_.revoked()) return std::nullopt;
+  if (committed_ || !theirs_.armed() || lease_.revoked()) return std::nullopt;
   const PartnerTracker& partner = view_.partner;
   std::optional<Instant> earliest;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
@@ -111,7 +111,6 @@ void NodeSlot::poll(Instant now) {
     series_.reset();
     challenged_ = false;
   }
-  if (!active()) return;
   if (running_ != Ballot::none) {
     if (now >= lease_.overdue_at()) log_outage(now, std::nullopt);
     return;
@@ -133,10 +132,10 @@ void NodeSlot::poll(Instant now) {
 // A partner that is heard may get this node's consent for a pool that is not claimed yet.
 std::optional<Instant> NodeSlot::expiry_at(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
-  if (!committed_ || !machine.in(PoolState::fencing) || !theirs_.node_armed()) return std::nullopt;
+  if (!committed_ || !machine.in(PoolState::fencing) || !theirs_.armed()) return std::nullopt;
   if (machine.claim().written_at > committed_->began && view_.partner.heard_at() >= committed_->began)
     return std::nullopt;
-  return std::max(committed_->at, committed_->series_since + expiry_wait(theirs_.terms(pool).over));
+  return std::max(committed_->at, committed_->series_since + expiry_wait(theirs_.terms().over));
 }
 
 std::optional<LeaseExpiry> NodeSlot::expiry(Instant now, PoolIndex pool) const {
@@ -146,7 +145,6 @@ std::optional<LeaseExpiry> NodeSlot::expiry(Instant now, PoolIndex pool) const {
 }
 
 void NodeSlot::add_wakeups(Wakeup& wakeup) const {
-  if (!active()) return;
   if (running_ == Ballot::none) wakeup.at(due_);
   wakeup.if_ahead(claim_at());
 }

@@ -55,7 +55,6 @@ class NodeSlot {
   void follow_series(Instant now, const ccm::OwnershipDecision& decided);
   void take_claim(Instant now);
   void log_outage(Instant now, std::optional<BallotOutcome::Kind> kind);
-  [[nodiscard]] bool active() const { return view_.config.has_witness() && (lease_.in_use() || lease_.bound()); }
   [[nodiscard]] std::optional<Instant> claim_at() const;
   [[nodiscard]] std::optional<Proposal> next_proposal(Instant now) const;
   [[nodiscard]] bool blocks(const ccm::OwnershipValue& value) const {

@@ -13,9 +13,7 @@ namespace {
 
 // A check costs three Corosync messages. Checks are frequent enough for a lease to survive a ring change.
 constexpr int kChecksPerLease = 4;
-constexpr Duration kLongestBusyInterval = std::chrono::seconds(1);
-// Check even while nothing needs quorum, so that its loss is reported early.
-constexpr Duration kIdleInterval = std::chrono::seconds(5);
+constexpr Duration kLongestInterval = std::chrono::seconds(1);
 
 Duration wait_for(Duration slack, const LeaseTerms& terms) { return quorum_wait(slack, terms.over, terms.fed); }
 
@@ -33,9 +31,9 @@ QuorumSource::QuorumSource(const EngineConfig& config, Outbox& out, const Lifecy
       basis_(basis),
       partner_leases_(partner_leases) {}
 
-std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const QuorumSeen& event) {
+void QuorumSource::on_quorum_seen(Instant now, const QuorumSeen& event) {
   const QuorumCheck& check = event.look;
-  if (newest_ && check.began <= newest_->began) return {};
+  if (newest_ && check.began <= newest_->began) return;
   const bool regained = !newest_ || !newest_->quorate || newest_->gaps != check.gaps;
   if (check.partner_member) {
     partner_may_fence_until_.reset();
@@ -45,17 +43,14 @@ std::vector<LeaseSource::Check> QuorumSource::on_quorum_seen(Instant now, const 
   newest_ = check;
   unanswered_ = 0;
   log_standby(now);
-  std::vector<Check> checks;
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (can_wait(i)) continue_wait(now, i, check);
     Entry& entry = entries_[i];
-    if (!check.quorate || !tracks(i) || check.began <= entry.checked_at) continue;
+    if (!check.quorate || !pools_[i].may_run() || check.began <= entry.checked_at) continue;
     entry.checked_at = check.began;
     const bool recovered = checked_within(now, basis_.duration() / 2) && std::exchange(entry.loss_logged, false);
     if (recovered) out_.log(now, i, 0, msg::QuorumBack{check.ring});
-    checks.push_back({i, check.began, recovered});
   }
-  return checks;
 }
 
 void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck& check) {
@@ -72,7 +67,7 @@ void QuorumSource::continue_wait(Instant now, PoolIndex pool, const QuorumCheck&
   entries_[pool].loss_logged = false;
   out_.log(now, pool, pools_[pool].decision(),
            msg::QuorumWaitStarted{.ring = check.ring,
-                                  .wait = wait_for(check.slack, partner_leases_.terms(pool)),
+                                  .wait = wait_for(check.slack, partner_leases_.terms()),
                                   .late = partner_may_fence_until_ > now,
                                   .fences = config_.policy.fences});
 }
@@ -84,7 +79,7 @@ void QuorumSource::on_transition(Instant /*now*/, PoolIndex pool, const Transiti
 
 void QuorumSource::update(Instant now, PoolIndex pool) {
   Entry& entry = entries_[pool];
-  if (!tracks(pool)) {
+  if (!pools_[pool].may_run()) {
     entry.checked_at = Instant();
     return;
   }
@@ -95,45 +90,34 @@ void QuorumSource::update(Instant now, PoolIndex pool) {
   if (now - entry.checked_at >= basis_.duration() / 2 && now >= partner_.silence().caught_up_at()) log_loss(now, pool);
 }
 
-bool QuorumSource::poll_node(Instant now) {
+void QuorumSource::poll_node(Instant now) {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (const auto at = wait_overdue_at(i); at && now >= *at) log_blocked_wait(now, i);
   }
-  if (const Duration wanted = interval(now); std::exchange(interval_, wanted) != wanted)
-    check_at_ = std::min(check_at_, now);
-  if (now < check_at_) return false;
-  check_at_ = now + interval_;
+  if (now < check_at_) return;
+  check_at_ = now + interval();
   // Schedule a check for the end of each wait, because the permit requires one.
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (const auto at = expiry_at(i); at && *at > now) check_at_ = std::min(check_at_, *at);
   }
   ++unanswered_;
   out_.send(CheckQuorum{});
-  return true;
 }
 
-void QuorumSource::add_wakeups(Wakeup& wakeup, PoolIndex pool, bool /*claim_holds*/) const {
+void QuorumSource::add_wakeups(Wakeup& wakeup, PoolIndex pool) const {
   wakeup.if_ahead(check_at_);
+  if (pools_[pool].may_run() && !entries_[pool].loss_logged)
+    wakeup.if_ahead(std::max(entries_[pool].checked_at + basis_.duration() / 2, partner_.silence().caught_up_at()));
   wakeup.if_ahead(wait_overdue_at(pool));
   wakeup.if_ahead(expiry_at(pool));
 }
 
-Duration QuorumSource::busy_interval() const {
-  return std::min(basis_.duration() / kChecksPerLease, kLongestBusyInterval);
-}
-
-Duration QuorumSource::interval(Instant now) const {
-  if (store_.wanted().pair.same_rules) return busy_interval();
-  for (PoolIndex i = 0; i < entries_.size(); ++i) {
-    if (tracks(i) || partner_leases_.may_arm(i) || needs_quorum(now, i)) return busy_interval();
-  }
-  return kIdleInterval;
-}
+Duration QuorumSource::interval() const { return std::min(basis_.duration() / kChecksPerLease, kLongestInterval); }
 
 void QuorumSource::log_loss(Instant now, PoolIndex pool) {
   if (std::exchange(entries_[pool].loss_logged, true)) return;
   const bool claiming = pools_[pool].in(PoolState::fencing);
-  const msg::LeaseProblem cause = problem(now);
+  const msg::LeaseProblem cause = renewal_problem(now);
   const msg::QuorumEffect effect = blocks_claim(now, pool)                     ? msg::QuorumEffect::no_fence
                                    : claiming                                  ? msg::QuorumEffect::no_wait
                                    : cause.cause == msg::LeaseCause::no_quorum ? msg::QuorumEffect::outvoted
@@ -152,21 +136,20 @@ void QuorumSource::log_blocked_wait(Instant now, PoolIndex pool) {
 void QuorumSource::log_standby(Instant now) {
   bool could_take_over = false;
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
-    if (tracks(i)) {
+    if (pools_[i].may_run()) {
       standby_loss_logged_ = false;
       return;
     }
-    could_take_over |=
-        pools_[i].in(PoolState::elsewhere) && (config_.policy.fences || partner_leases_.expiry_possible(i));
+    could_take_over |= pools_[i].in(PoolState::elsewhere) && (config_.policy.fences || partner_leases_.armed());
   }
   if (newest_->quorate) {
     if (std::exchange(standby_loss_logged_, false)) out_.log(now, 0, msg::QuorumBack{newest_->ring});
   } else if (could_take_over && !std::exchange(standby_loss_logged_, true)) {
-    out_.log(now, 0, msg::StandbyQuorumLost{problem(now)});
+    out_.log(now, 0, msg::StandbyQuorumLost{renewal_problem(now)});
   }
 }
 
-msg::LeaseProblem QuorumSource::problem(Instant now) const {
+msg::LeaseProblem QuorumSource::renewal_problem(Instant now) const {
   if (!basis_.problem().empty()) return {msg::LeaseCause::unusable_quorum, basis_.problem()};
   if (!checked_within(now, basis_.duration() / 2)) return {msg::LeaseCause::corosync_silent};
   if (!newest_->quorate) return {msg::LeaseCause::no_quorum, newest_->ring};
@@ -182,15 +165,10 @@ std::optional<msg::LeaseProblem> QuorumSource::agreement_problem() const {
   return std::nullopt;
 }
 
-Duration QuorumSource::takeover_wait() const {
-  LeaseTerms terms = basis_.terms();
-  if (!store_.wanted().pair.same_rules) terms.fed = terms.over;
-  return wait_for(newest_ ? newest_->slack : Duration{}, terms);
-}
+Duration QuorumSource::takeover_wait() const { return wait_for(newest_ ? newest_->slack : Duration{}, basis_.terms()); }
 
 bool QuorumSource::can_wait(PoolIndex pool) const {
-  return pools_[pool].in(PoolState::fencing) && store_.durable(pool).claim.value() != 0 &&
-         partner_leases_.expiry_possible(pool);
+  return pools_[pool].in(PoolState::fencing) && store_.durable(pool).claim.value() != 0 && partner_leases_.armed();
 }
 
 std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
@@ -202,16 +180,11 @@ std::optional<Instant> QuorumSource::wait_overdue_at(PoolIndex pool) const {
 std::optional<Instant> QuorumSource::expiry_at(PoolIndex pool) const {
   const auto& wait = entries_[pool].wait;
   if (!wait || !can_wait(pool)) return std::nullopt;
-  return wait->since + wait_for(wait->slack, partner_leases_.terms(pool));
+  return wait->since + wait_for(wait->slack, partner_leases_.terms());
 }
 
-std::optional<TakeoverPermit> QuorumSource::expiry_permit(Instant now, PoolIndex pool) const {
-  if (const auto at = expiry_at(pool); !at || now < *at || entries_[pool].wait->newest < *at) return std::nullopt;
-  return TakeoverPermit::from_quorum(store_.durable(pool), config_.partner, *entries_[pool].wait);
-}
-
-std::optional<LeaseExpiry> QuorumSource::node_expiry(Instant now, PoolIndex pool) const {
-  const std::optional<Instant> at = partner_leases_.node_armed() ? expiry_at(pool) : std::nullopt;
+std::optional<LeaseExpiry> QuorumSource::expiry(Instant now, PoolIndex pool) const {
+  const std::optional<Instant> at = expiry_at(pool);
   if (!at || now < *at || entries_[pool].wait->newest < *at) return std::nullopt;
   const QuorumWait& wait = *entries_[pool].wait;
   return LeaseExpiry{wait.since, msg::quorum_proof(wait, *at - wait.since)};
@@ -224,7 +197,7 @@ bool QuorumSource::partner_is_member() const {
 // Corosync counts as failed after a lease time without answers, which is longer than a ring change takes. Count
 // unanswered checks rather than elapsed time, because a stalled hapaird sends none.
 bool QuorumSource::breaks_ties() const {
-  return basis_.problem().empty() && (unanswered_ - 1) * busy_interval() <= basis_.duration();
+  return basis_.problem().empty() && (unanswered_ - 1) * interval() <= basis_.duration();
 }
 
 // Withholds an automatic fence while Corosync lists the partner (only hapair's links may be cut), while this node lacks
@@ -235,7 +208,7 @@ bool QuorumSource::withholds_fence(Instant now) const {
   return !checked_within(now, basis_.duration()) || !newest_->quorate || newest_->partner_member;
 }
 
-// Only for the event log, and to check more often.
+// Only for the event log.
 bool QuorumSource::blocks_claim(Instant now, PoolIndex pool) const {
   return pools_[pool].in(PoolState::fencing) && pools_[pool].claim().automatic() && withholds_fence(now);
 }

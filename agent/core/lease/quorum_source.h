@@ -18,7 +18,6 @@
 #include "agent/core/model/wakeup.h"
 #include "agent/core/node/lifecycle.h"
 #include "agent/core/ownership/ownership_store.h"
-#include "agent/core/ownership/permit.h"
 #include "agent/core/partner/partner_tracker.h"
 #include "agent/core/pool/pool_machine.h"
 #include "ccm/base/time.h"
@@ -31,27 +30,19 @@ class QuorumSource final : public LeaseSource {
                const PartnerTracker& partner, const Pools& pools, const LeaseBasis& basis,
                const PartnerLeases& partner_leases);
 
-  std::vector<Check> on_quorum_seen(Instant now, const QuorumSeen& event) override;
+  void on_quorum_seen(Instant now, const QuorumSeen& event) override;
   void on_transition(Instant now, PoolIndex pool, const Transition& row) override;
   void update(Instant now, PoolIndex pool) override;
-  void check_soon(Instant now, PoolIndex /*pool*/) override { check_at_ = now; }
-  bool poll_node(Instant now) override;
-  void add_wakeups(Wakeup& wakeup, PoolIndex pool, bool claim_holds) const override;
+  void check_soon(Instant now) override { check_at_ = now; }
+  void poll_node(Instant now) override;
+  void add_wakeups(Wakeup& wakeup, PoolIndex pool) const override;
 
-  [[nodiscard]] bool tracks(PoolIndex pool) const override { return pools_[pool].may_run(); }
-  [[nodiscard]] Instant checked_at(PoolIndex pool) const override { return entries_[pool].checked_at; }
-  [[nodiscard]] bool loss_logged(PoolIndex pool) const override { return entries_[pool].loss_logged; }
-  [[nodiscard]] bool stores_claims() const override { return false; }
   [[nodiscard]] Duration takeover_wait() const override;
-  [[nodiscard]] msg::LeaseProblem renewal_problem(Instant now, PoolIndex /*pool*/) const override {
-    return problem(now);
-  }
+  [[nodiscard]] msg::LeaseProblem renewal_problem(Instant now) const override;
   [[nodiscard]] std::optional<msg::LeaseProblem> agreement_problem() const override;
 
-  [[nodiscard]] bool confirms_owner(PoolIndex /*pool*/) const override { return partner_is_member(); }
   [[nodiscard]] std::optional<Instant> expiry_at(PoolIndex pool) const override;
-  [[nodiscard]] std::optional<TakeoverPermit> expiry_permit(Instant now, PoolIndex pool) const override;
-  [[nodiscard]] std::optional<LeaseExpiry> node_expiry(Instant now, PoolIndex pool) const override;
+  [[nodiscard]] std::optional<LeaseExpiry> expiry(Instant now, PoolIndex pool) const override;
   [[nodiscard]] bool partner_keeps_lease() const override { return !config_.policy.fences && partner_.responds(); }
   [[nodiscard]] bool partner_is_member() const override;
   [[nodiscard]] bool breaks_ties() const override;
@@ -70,7 +61,6 @@ class QuorumSource final : public LeaseSource {
   void log_blocked_wait(Instant now, PoolIndex pool);
   void log_standby(Instant now);
   [[nodiscard]] bool checked_within(Instant now, Duration age) const { return newest_ && now - newest_->began < age; }
-  [[nodiscard]] msg::LeaseProblem problem(Instant now) const;
   [[nodiscard]] bool can_wait(PoolIndex pool) const;
   [[nodiscard]] bool blocks_claim(Instant now, PoolIndex pool) const;
   [[nodiscard]] bool needs_quorum(Instant now, PoolIndex pool) const {
@@ -78,8 +68,7 @@ class QuorumSource final : public LeaseSource {
   }
   // When to warn that a claim has not begun its quorum wait.
   [[nodiscard]] std::optional<Instant> wait_overdue_at(PoolIndex pool) const;
-  [[nodiscard]] Duration busy_interval() const;
-  [[nodiscard]] Duration interval(Instant now) const;
+  [[nodiscard]] Duration interval() const;
 
   const EngineConfig& config_;
   Outbox& out_;
@@ -93,7 +82,6 @@ class QuorumSource final : public LeaseSource {
   std::optional<QuorumCheck> newest_;
   std::optional<Instant> partner_may_fence_until_;
   Instant check_at_;
-  Duration interval_{};
   std::int64_t unanswered_ = 0;  // checks requested since one completed
   bool standby_loss_logged_ = false;
 };

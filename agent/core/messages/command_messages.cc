@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "agent/core/model/event_kinds.h"
-#include "agent/core/model/health_level.h"
 #include "agent/core/model/model.h"
 #include "ccm/base/join.h"
 
@@ -269,7 +268,8 @@ std::string ShowsLife::render(const Names& names) const {
 }
 
 std::string SignsPending::render(const Names& names) const {
-  return fmt::format("{} {} signs of life from {}; try again shortly", names.self, kStillReadingSigns, names.partner);
+  return fmt::format("{} is still checking the disks for signs of life from {}; try again shortly", names.self,
+                     names.partner);
 }
 
 std::string StrainHidesPartner::render(const Names& names) const {

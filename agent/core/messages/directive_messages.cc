@@ -2,12 +2,10 @@
 
 #include <fmt/core.h>
 
-#include "agent/core/model/health_level.h"
-
 #include <algorithm>
 
-#include "agent/core/messages/reload_again.h"
 #include "agent/core/model/event_kinds.h"
+#include "ccm/base/oldest_partner.h"
 
 namespace hapair::agent::msg {
 namespace {
@@ -58,7 +56,7 @@ std::string Obstructed::render(const Names& names) const {
     case Obstacle::node_in_maintenance:
       return "a node is in maintenance; first run there: hapair maintenance off";
     case Obstacle::partner_too_old:
-      return fmt::format("the hapaird on {} is too old for this command; upgrade it first", names.partner);
+      return fmt::format("{} runs a hapair before {}; upgrade it first", names.partner, kOldestPartner);
     case Obstacle::reloading:
       return "a reload is in progress; try again when it has finished";
     case Obstacle::unready_here:
@@ -74,8 +72,10 @@ std::string Obstructed::render(const Names& names) const {
           obstacle == Obstacle::exported_here ? names.self : names.partner);
     case Obstacle::unchecked_here:
     case Obstacle::partner_unchecked:
-      return fmt::format("{} {}; try again in a moment, or override with --ignore-vetoes",
-                         obstacle == Obstacle::unchecked_here ? names.self : names.partner, kStillChecking);
+      return fmt::format(
+          "{} is still checking its disks, programs and fence devices; try again in a moment, or override with "
+          "--ignore-vetoes",
+          obstacle == Obstacle::unchecked_here ? names.self : names.partner);
   }
   return {};
 }
@@ -110,7 +110,7 @@ std::string ReturnsAutomatically::render(const Names& names) const {
 std::string ChangeFailed::render(const Names& names) const {
   switch (obstacle) {
     case ChangeObstacle::busy:
-      return fmt::format("{} is busy ({}){}it is serving or has stopped", names.pool, detail, kReloadAgain);
+      return fmt::format("{} is busy ({}); reload again when it is serving or has stopped", names.pool, detail);
     case ChangeObstacle::interrupted:
       return fmt::format("{} changed its state during the reload ({})", names.pool, detail);
     case ChangeObstacle::action_failed:

@@ -43,6 +43,11 @@ enum class Obstacle : std::uint8_t {
   exported_by_partner,
 };
 
+// The first readiness checks of a node end within a minute.
+constexpr bool passes(Obstacle obstacle) {
+  return obstacle == Obstacle::unchecked_here || obstacle == Obstacle::partner_unchecked;
+}
+
 struct Obstructed {
   Obstacle obstacle{};
   [[nodiscard]] std::string render(const Names& names) const;

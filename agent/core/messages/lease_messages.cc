@@ -16,8 +16,6 @@ std::string LeaseProblem::render(const Names& names) const {
   switch (cause) {
     case LeaseCause::no_watchdog:
       return "the local ccmd or its watchdog is unavailable";
-    case LeaseCause::watchdog_not_fed:
-      return "the watchdog is not being fed as hapaird requested";
     case LeaseCause::terms_changed:
       return corosync ? "the lease duration or Corosync's votes differ from what was agreed with the partner"
                       : "the lease duration or the mailbox disks differ from what was agreed with the partner";
@@ -27,10 +25,6 @@ std::string LeaseProblem::render(const Names& names) const {
       return "hapaird is stopping and leaves the pool running";
     case LeaseCause::partner_leaving:
       return "the partner's hapaird is stopping";
-    case LeaseCause::epoch_behind:
-      return "its epoch must be raised above the one that the partner has recorded";
-    case LeaseCause::no_partner_status:
-      return fmt::format("no status has been received from {}", names.partner);
     case LeaseCause::partner_without_leases:
       return corosync ? fmt::format("{} does not use Corosync leases; check its arbiter and run hapair status -v there",
                                     names.partner)
@@ -46,14 +40,8 @@ std::string LeaseProblem::render(const Names& names) const {
                        "nodes, then run corosync-cfgtool -R",
                        names.partner)
                  : fmt::format("{} uses different mailbox disks, or lists them in a different order", names.partner);
-    case LeaseCause::not_committed:
-      return "its ownership is not committed to the mailbox disks";
     case LeaseCause::not_compared:
       return "the nodes have not compared their mailbox disks yet";
-    case LeaseCause::disks_reinitialized:
-      return "the mailbox disks were reinitialized";
-    case LeaseCause::claimed_on_disks:
-      return fmt::format("{} has claimed it on the mailbox disks", names.partner);
     case LeaseCause::too_few_disks:
       return "too few mailbox disks are available";
     case LeaseCause::unusable_quorum:

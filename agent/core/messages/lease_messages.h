@@ -16,21 +16,15 @@ namespace hapair::agent::msg {
 
 enum class LeaseCause : std::uint8_t {
   no_watchdog,
-  watchdog_not_fed,
   terms_changed,
   not_renewed,
   hapaird_stopping,
   partner_leaving,
-  epoch_behind,
-  no_partner_status,
   partner_without_leases,
   arbiter_changed,
   different_arbiter,
   // Mailbox disks:
-  not_committed,
   not_compared,
-  disks_reinitialized,
-  claimed_on_disks,
   too_few_disks,
   // Corosync:
   unusable_quorum,  // detail: LeasePreconditions::problem

@@ -6,6 +6,7 @@
 
 #include "agent/core/model/event_kinds.h"
 #include "agent/core/model/model.h"
+#include "ccm/base/oldest_partner.h"
 #include "ccm/wire/names.h"
 
 namespace hapair::agent::msg {
@@ -77,6 +78,13 @@ Message ConsumerRecovered::render(const Names& names) const {
           "client-moves-on",
           fmt::format("CCM consumer {1} on {0} is sending heartbeats again, or has exited", names.partner, consumer),
           {{"client", std::string(consumer)}}};
+}
+
+Message PartnerTooOld::render(const Names& names) const {
+  return {Severity::error, "partner-too-old",
+          fmt::format("{0} runs a hapair before {1}, which this release does not pair with. No pool is moved while {0} "
+                      "runs, and it is not fenced for that. Upgrade it to {1}",
+                      names.partner, kOldestPartner)};
 }
 
 Message ConfigurationDiffers::render(const Names& names) const {

@@ -61,6 +61,10 @@ struct ConfigurationDiffers {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct PartnerTooOld {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct DiskContactMade {
   std::string_view channel{};
   [[nodiscard]] Message render(const Names& names) const;

@@ -7,11 +7,11 @@
 #include <expected>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/arbiter/quorum_lease.h"
 #include "agent/core/model/boot_memory.h"
 #include "agent/core/model/copy_state.h"
@@ -247,9 +247,8 @@ struct PartnerStorageRecords {  // from the partner's SendStorageRecords
 };
 // What a restarted hapaird must know about a pool's witness. Empty without one.
 struct WitnessRecord {
-  Epoch harmless{};               // see CopyLeases
-  std::uint64_t promised_on = 0;  // the mailbox_digest() of the partner's promise; 0: none
-  std::uint64_t witness = 0;      // the mailbox_digest() of the disks that were read; 0: none
+  Epoch harmless{};           // see CopyLeases
+  std::uint64_t witness = 0;  // the mailbox_digest() of the disks that were read; 0: none
   bool operator==(const WitnessRecord&) const = default;
 };
 // This node's copy of a replicated pool. Sent on a change, and first before any ActionDone of that pool.
@@ -335,10 +334,6 @@ struct LeasePreconditions {
   std::uint64_t mailbox = 0;         // mailbox_digest() or quorum_digest(); 0: unknown, or unusable for leases
   std::string problem{};             // arbiter corosync: why its quorum is unusable; otherwise empty
 };
-struct OwnershipSeen {  // a new read of the mailbox disks, checked against lease_decision()
-  PoolIndex pool = 0;
-  CompleteRead look;
-};
 struct QuorumSeen {  // answers CheckQuorum if the check completed; otherwise the engine asks again
   QuorumCheck look;
 };
@@ -373,9 +368,9 @@ struct Tick {};
 using Event =
     std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
                  FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
-                 OperatorCommand, VetoDone, LeasePreconditions, OwnershipSeen, QuorumSeen, BallotDone, Poisoned,
-                 PoisonOver, ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect,
-                 ChangePools, FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, CopySeen, CopyOutdated,
+                 OperatorCommand, VetoDone, LeasePreconditions, QuorumSeen, BallotDone, Poisoned, PoisonOver,
+                 ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect, ChangePools,
+                 FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, CopySeen, CopyOutdated,
                  StorageIdentified, StorageRecordsSaved, PartnerStorageRecords, ShutdownAsked, Tick>;
 
 // Commands.
@@ -467,9 +462,6 @@ struct RunBallot {        // one per pool at a time; the daemon supplies the ran
   PoolIndex pool = 0;     // or node_slot()
   std::optional<Proposal> proposal{};
 };
-struct ReadOwnership {  // reads the pool's slots on the mailbox disks; no answer is required
-  PoolIndex pool = 0;
-};
 struct CheckQuorum {};  // queries this node's Corosync ring
 struct FeedUntil {      // sets the watchdog's deadline until the next one; empty clears it
   std::optional<Instant> until;
@@ -487,6 +479,7 @@ struct AnswerPoison {
 struct SwapResources {};
 struct PoolsChanged {
   std::string problem{};  // empty: the change is complete
+  bool busy = false;      // the problem is only that a pool is starting or stopping
 };
 struct OutdateCopy {  // one per pool at a time
   PoolIndex pool = 0;
@@ -506,11 +499,11 @@ struct AnswerHold {
   std::uint64_t hold = 0;
   HoldAnswer answer = HoldAnswer::refused;
 };
-using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
-                             AskVetoes, SetPhase, DiscardRecord, RunBallot, ReadOwnership, CheckQuorum, FeedUntil,
-                             AnswerPoison, ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign,
-                             ReadSigns, ResetNode, OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveMemory,
-                             IdentifyStorage, SaveStorageRecords, SendStorageRecords>;
+using Command =
+    std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
+                 SetPhase, DiscardRecord, RunBallot, CheckQuorum, FeedUntil, AnswerPoison, ReportToCluster,
+                 SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode, OutdateCopy, StoreAgreement,
+                 DropLink, AnswerHold, SaveMemory, IdentifyStorage, SaveStorageRecords, SendStorageRecords>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;
@@ -521,6 +514,14 @@ struct CommandReply {
   std::string text;
   std::uint64_t decision = 0;
   std::vector<PoolName> pools{};  // those that the command moves
+  bool retry = false;             // it was refused for a cause that ends without an operator
+  bool under_way = false;         // a reload has begun
+};
+// Why a command is not carried out.
+struct Refused {
+  Refused(std::string reason = {}, bool ends_soon = false) : why(std::move(reason)), passes(ends_soon) {}
+  std::string why;
+  bool passes;
 };
 struct EngineOutput {
   std::optional<PersistRequest> persist;
@@ -534,6 +535,7 @@ struct EngineOutput {
 struct NodeReason {
   std::string why;
   std::string to_do;
+  bool passes = false;  // `to_do` is to wait
   [[nodiscard]] bool empty() const { return why.empty(); }
   [[nodiscard]] std::string text() const { return why.empty() ? std::string() : why + "; " + to_do; }
 };

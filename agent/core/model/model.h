@@ -73,7 +73,7 @@ struct NodeFaults {
   bool operator==(const NodeFaults&) const = default;
 };
 
-// A pool's digests at their full size. The status block has only 16 and 13 bits of them, for older partners.
+// A pool's digests at their full size. The status block has 16 and 13 bits of them too, which 0.5.0 also compares.
 struct FullDigests {
   std::uint64_t settings = 0;
   std::uint64_t usage = 0;
@@ -127,16 +127,8 @@ struct PoolDurable {
   bool held = false;  // acquired in the boot that `boot_id` names, so its resources may run here
   // Written in an earlier boot and not yet confirmed. The partner may have taken or released the pool meanwhile.
   bool earlier_boot = false;
-  // If this node is the owner: the pool may run only under a lease, because the partner may take it when the lease
-  // expires (lease.h).
+  // Only releases up to 0.5.0 set this: the pool runs under a lease of its own, which the partner may wait out.
   bool leased = false;
-  // If the partner is the owner: the epoch at which it runs the pool under a lease, in `partner_boot`. 0: it may serve
-  // without a lease.
-  Epoch armed{};
-  // The owner's lease terms, for `leased` and `armed`: the time from a decided claim until expiry, and its arbiter
-  // (mailbox_digest()).
-  std::chrono::milliseconds lease_over{};
-  std::uint64_t mailbox = 0;
   Directive directive{};
   Settings unsynced = 0;  // changed here, and not yet seen in the partner's directive
   ResetRecord resets{};
@@ -161,7 +153,6 @@ struct LeaseTerms {
 };
 // What a node that boots alone must know about its partner.
 struct PairRecord {
-  bool same_rules = false;            // the partner publishes the status extension, and so keeps the rules of 0.5.0
   bool signs_tested = false;          // both nodes' signs of life on the reserved disks have worked
   std::optional<LeaseTerms> bound{};  // this node's promise
   std::optional<LeaseTerms> armed{};  // the partner's promise

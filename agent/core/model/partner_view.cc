@@ -14,9 +14,7 @@ namespace {
 constexpr std::uint8_t kFlagReleased = 1;
 constexpr std::uint8_t kFlagFailed = 2;
 constexpr std::uint8_t kFlagVetoes = 4;
-constexpr std::uint8_t kFlagLeased = 8;
-constexpr std::uint8_t kFlagArmed = 16;
-constexpr std::uint8_t kFlagUnleased = 32;
+// 0.5.0 gives 8, 16 and 32 a meaning, so they stay zero.
 constexpr std::uint8_t kFlagWantsFence = 64;
 constexpr std::uint8_t kFlagNetwork = 128;
 constexpr std::uint8_t kFlagLeaving = 1;
@@ -25,7 +23,7 @@ constexpr std::uint8_t kFlagReplicates = 4;
 constexpr std::uint8_t kFlagEvacuating = 8;
 constexpr std::uint8_t kFlagNoTakeover = 16;
 constexpr std::uint8_t kFlagFencesOnRequest = 32;
-constexpr std::uint8_t kFlagExtended = 64;
+constexpr std::uint8_t kFlagExtended = 64;  // always set
 constexpr std::uint8_t kFlagShowsLife = 128;
 
 // PublishedCopy is in the upper bits of `owner` and `request`. From bit 2, `owner` has the state (3 bits) and `linked`,
@@ -62,9 +60,6 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry, bool re
   pool.released = (entry.flags & kFlagReleased) != 0;
   pool.failed_there = (entry.flags & kFlagFailed) != 0;
   pool.vetoes = (entry.flags & kFlagVetoes) != 0;
-  pool.leased = (entry.flags & kFlagLeased) != 0;
-  pool.armed = (entry.flags & kFlagArmed) != 0;
-  pool.unleased = (entry.flags & kFlagUnleased) != 0;
   pool.wants_fence = (entry.flags & kFlagWantsFence) != 0;
   if ((entry.flags & kFlagNetwork) != 0) pool.network = NetworkFaults{entry.links_down, entry.targets_lost};
   return pool;
@@ -72,7 +67,7 @@ std::optional<PartnerPool> read_entry(const ccm::PoolEntryLayout& entry, bool re
 
 constexpr unsigned kReloadingAt = 16;
 constexpr unsigned kTargetsAt = 17;
-constexpr std::uint32_t kBoundByWitness = 1U << 15U;  // earlier releases ignore it as an unknown fault
+constexpr std::uint32_t kNodeFaultBits = 0x7fff;
 
 std::uint64_t mixed_words(const ccm::AgentBlockLayout& block) {
   return std::uint64_t{node_word(block, NodeField::mixed_high)} << 32U | node_word(block, NodeField::mixed_low);
@@ -86,8 +81,7 @@ void read_node_fields(const ccm::AgentBlockLayout& block, PartnerView& view) {
   view.fence_timing = FenceTiming{std::chrono::milliseconds(node_word(block, NodeField::fence_wait_ms)),
                                   std::chrono::milliseconds(node_word(block, NodeField::fence_acting_ms))};
   view.standby = {{node_word(block, NodeField::own_standby)}, {node_word(block, NodeField::partner_standby)}};
-  view.faults = static_cast<std::uint16_t>(node_word(block, NodeField::faults) & ~kBoundByWitness);
-  view.bound_by_witness = (node_word(block, NodeField::faults) & kBoundByWitness) != 0;
+  view.faults = static_cast<std::uint16_t>(node_word(block, NodeField::faults) & kNodeFaultBits);
   view.reloading = (mixed_words(block) >> kReloadingAt & 1U) != 0;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     view.fence_targets.at(i) =
@@ -97,9 +91,8 @@ void read_node_fields(const ccm::AgentBlockLayout& block, PartnerView& view) {
 void read_pool_fields(const ccm::AgentBlockLayout& block, std::size_t entry, PartnerPool& pool) {
   const auto half = static_cast<std::uint16_t>(node_word(block, usage_field(entry)) >> (entry % 2 * 16));
   pool.directive = {block.pools[entry].directive};
-  pool.digest = block.pools[entry].digest;
-  pool.usage_digest = half & ((1U << kUsageDigestBits) - 1);
-  if (pool.usage_digest != 0) pool.unsynced = static_cast<Settings>(half >> kUsageDigestBits);
+  pool.configured = true;
+  pool.unsynced = static_cast<Settings>(half >> kUsageDigestBits);
   pool.unready = (node_word(block, NodeField::faults) >> (16 + entry) & 1U) != 0;
   pool.in_use = (mixed_words(block) >> entry & 1U) != 0;
 }
@@ -120,9 +113,7 @@ void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) 
   set_node_field(block, NodeField::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
   set_node_field(block, NodeField::own_standby, view.standby.own.bits);
   set_node_field(block, NodeField::partner_standby, view.standby.partner.bits);
-  set_node_field(
-      block, NodeField::faults,
-      std::uint32_t{view.faults.unready} << 16U | view.faults.node | (view.bound_by_witness ? kBoundByWitness : 0));
+  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.unready} << 16U | view.faults.node);
   std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);
@@ -139,7 +130,7 @@ void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) 
 }  // namespace
 
 std::uint32_t node_word(const ccm::AgentBlockLayout& block, NodeField word) {
-  return (block.flags & kFlagExtended) == 0 ? 0 : block.pools[std::to_underlying(word)].node_word;
+  return block.pools[std::to_underlying(word)].node_word;
 }
 
 void set_node_field(ccm::AgentBlockLayout& block, NodeField word, std::uint32_t value) {
@@ -209,9 +200,13 @@ bool may_run(const PartnerPool& pool) {
   return true;
 }
 
+bool is_too_old(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension) {
+  return block.serial != 0 && std::bit_cast<StatusExtensionLayout>(extension).version == 0;
+}
+
 std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools,
                                       const ccm::AgentExtensionLayout& extension) {
-  if (block.serial == 0 || block.pool_count > ccm::kMaxPools ||
+  if (block.serial == 0 || is_too_old(block, extension) || block.pool_count > ccm::kMaxPools ||
       block.node_state > static_cast<std::uint8_t>(NodeState::maintenance) ||
       block.lease_over_ms > static_cast<std::uint64_t>(kLongestLeaseOver.count())) {
     return std::nullopt;
@@ -233,26 +228,22 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.maintenance_left_s = block.maintenance_left_s;
   view.lease_over = std::chrono::milliseconds(block.lease_over_ms);
   view.mailbox = block.mailbox;
-  view.extended = (block.flags & kFlagExtended) != 0;
-  if (view.extended) read_node_fields(block, view);
+  read_node_fields(block, view);
   const auto more = std::bit_cast<StatusExtensionLayout>(extension);
-  view.has_extension = more.version != 0;
-  if (view.has_extension) view.lease = read_lease(more);
+  view.lease = read_lease(more);
   view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
     auto entry = read_entry(block.pools[i], view.replicates);
     if (!entry) return std::nullopt;
-    if (view.extended) read_pool_fields(block, i, *entry);
-    if (view.has_extension) {
-      const PoolExtensionLayout& pool = more.pools[i];
-      if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
-      entry->full_digests = {pool.settings_digest, pool.usage_digest};
-      entry->ballot_epoch = Epoch(pool.ballot_epoch);
-      if ((more.flags & StatusExtensionLayout::kStorageRecords) != 0)
-        entry->storage = {pool.storage_revision, pool.storage_digest, pool.storage_identity, pool.storage_filter};
-    }
+    read_pool_fields(block, i, *entry);
+    const PoolExtensionLayout& pool = more.pools[i];
+    if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
+    entry->full_digests = {pool.settings_digest, pool.usage_digest};
+    entry->ballot_epoch = Epoch(pool.ballot_epoch);
+    if ((more.flags & StatusExtensionLayout::kStorageRecords) != 0)
+      entry->storage = {pool.storage_revision, pool.storage_digest, pool.storage_identity, pool.storage_filter};
     const std::string_view name = ccm::name_in(block.pools[i].name);
     const auto known = std::ranges::find(pools, name, &PoolName::view);
     if (known != pools.end()) {
@@ -297,8 +288,7 @@ ccm::AgentBlockLayout write_block(const PublishedView& view, std::uint64_t seria
     entry.state = static_cast<std::uint8_t>(pool.state);
     entry.request = static_cast<std::uint8_t>(pool.request);
     entry.flags = static_cast<std::uint8_t>((pool.released ? kFlagReleased : 0) | (pool.failed_here ? kFlagFailed : 0) |
-                                            (pool.vetoes ? kFlagVetoes : 0) | (pool.leased ? kFlagLeased : 0) |
-                                            (pool.armed ? kFlagArmed : 0) | (pool.unleased ? kFlagUnleased : 0));
+                                            (pool.vetoes ? kFlagVetoes : 0));
     write_copy(pool.copy, entry);
     if (pool.wants_fence) entry.flags |= kFlagWantsFence;
     if (pool.network) {

@@ -65,19 +65,15 @@ struct PartnerPool {
   // If the partner holds the pool: it refuses the requested handover. If it does not hold the pool: it declines an
   // automatic giveback.
   bool vetoes = false;
-  bool leased = false;       // it serves under a lease, and this node may take the pool when that runs out
-  bool unleased = false;     // the partner asks this node to cancel the lease
-  bool armed = false;        // the partner may take the pool when this node's lease expires
-  bool wants_fence = false;  // it cannot stop the pool, and asks to be fenced
-  std::optional<NetworkFaults> network{};  // older nodes publish none
+  bool wants_fence = false;                // it cannot stop the pool, and asks to be fenced
+  std::optional<NetworkFaults> network{};  // empty until it has looked
   Directive directive{};
-  std::optional<std::uint16_t> digest{};  // empty if the partner is older, or does not have the pool
-  std::uint16_t usage_digest = 0;         // 0 in the same cases
+  bool configured = false;  // the partner has this pool
   Settings unsynced = kAllSettings;
   bool unready = false;  // the partner lacks a disk or program that the pool needs
   bool in_use = false;   // in use on the partner, although hapair did not start it
   PublishedCopy copy{};
-  std::optional<FullDigests> full_digests{};  // this and the next field are from the extension
+  FullDigests full_digests{};
   Epoch ballot_epoch{};
   std::optional<StorageSummary> storage{};  // empty before 0.6.0
 };
@@ -108,26 +104,24 @@ struct PartnerView {
   std::uint64_t mailbox = 0;               // mailbox_digest(); 0: it has no arbiter
   std::vector<PartnerPool> pools;          // in this node's order; a pool that the partner does not list is `probing`
   std::string unknown_pool{};              // a pool that may run there but is not configured here
-  // False for a partner on hapair 0.1.0, which publishes none of the following fields.
-  bool extended = false;
-  std::optional<FenceTiming> fence_timing;
+  FenceTiming fence_timing{};
   StandbyDirectives standby{};  // `own` is the partner's
   std::uint16_t faults = 0;     // NodeFaults::node
   bool reloading = false;       // it is starting resources that its digests do not show yet
   FenceTargets fence_targets{};
-  bool shows_life = false;        // it writes signs of life to the disks during a silence (DiskSigns)
-  bool replicates = false;        // it has replicated pools, and can read PublishedCopy
-  bool bound_by_witness = false;  // the promise of CopyLeases
-  bool has_extension = false;     // false before hapair 0.5.0
+  bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
+  bool replicates = false;  // it has replicated pools, and can read PublishedCopy
   PublishedLease lease{};
   bool storage_saved = false;  // it is not writing its storage records
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
 
-// Parses the partner's block. Empty if it has published none yet, or a field is invalid.
+// True for the status of a release before kOldestPartner, which has no extension.
+bool is_too_old(const ccm::AgentBlockLayout& block, const ccm::AgentExtensionLayout& extension);
+// Parses the partner's block. Empty if it has published none yet, is too old, or a field is invalid.
 std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools,
-                                      const ccm::AgentExtensionLayout& extension = {});
+                                      const ccm::AgentExtensionLayout& extension);
 
 struct PublishedPool {
   PoolName name;
@@ -139,9 +133,6 @@ struct PublishedPool {
   bool released = false;
   bool failed_here = false;
   bool vetoes = false;
-  bool leased = false;
-  bool unleased = false;
-  bool armed = false;
   bool wants_fence = false;
   std::optional<NetworkFaults> network{};
   Directive directive{};
@@ -174,7 +165,6 @@ struct PublishedView {
   FenceTargets fence_targets{};
   bool shows_life = false;
   bool replicates = false;
-  bool bound_by_witness = false;
   PublishedLease lease{};
   bool storage_saved = false;
   bool operator==(const PublishedView&) const = default;
@@ -186,7 +176,7 @@ enum class NodeField : std::uint8_t {
   fence_acting_ms = 1,
   own_standby = 2,
   partner_standby = 3,
-  faults = 4,        // NodeFaults: `node` in the lower 15 bits, then `bound_by_witness`, then `unready`
+  faults = 4,        // NodeFaults: `node` in the lower 15 bits, then a zero, then `unready`
   relay_wanted = 5,  // set by the daemon; see agent/daemon/relay/relay.h
   // Words 6 and 7 are one 64-bit number. From its lowest bit: PartnerPool::in_use of each entry (16 bits), `reloading`
   // (1), two FenceTargets (23 each), and the daemon's kDecryptsRelay (1).

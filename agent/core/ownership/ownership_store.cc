@@ -25,21 +25,18 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
       continue;
     }
     *it = entry;
-    it->held = entry.held && same_boot;
+    it->leased = entry.leased && same_boot;
+    // This release cannot keep such a lease, so the pool needs a new permit.
+    it->held = entry.held && same_boot && !entry.leased;
     it->partner_boot = BootId();
     dirty_ |= entry.partner_boot.known() && same_boot;
-    if (const KeptPool stopped{entry.pool, entry.epoch}; same_boot && std::ranges::count(kept, stopped) > 0)
+    if (const KeptPool stopped{entry.pool, entry.epoch};
+        same_boot && !entry.leased && std::ranges::count(kept, stopped) > 0)
       kept_[static_cast<std::size_t>(it - wanted_.pools.begin())] = stopped;
     if (std::exchange(it->resets.requested, false) && !same_boot)
       it->resets = {.count = std::min<std::uint8_t>(entry.resets.count + 1, ResetRecord::kLimit)};
     // While this node was down, the partner may have taken the pool without its consent.
-    if (!same_boot) {
-      it->earlier_boot = true;
-      it->leased = false;
-      it->armed = Epoch();
-      it->lease_over = {};
-      it->mailbox = 0;
-    }
+    if (!same_boot) it->earlier_boot = true;
     it->claim = Epoch();  // the claim of an earlier hapaird is dropped
   }
   if (!dropped.empty() || !unlisted_.empty()) dirty_ = false;
@@ -55,13 +52,6 @@ std::expected<void, PoolName> OwnershipStore::load(const std::optional<DurableSt
 
 void OwnershipStore::acquire(PoolIndex pool, Epoch epoch) {
   PoolDurable& record = edit(pool);
-  // The lease of an older pair belongs to one ownership.
-  if (record.owner != self_ || record.epoch != epoch) {
-    record.leased = false;
-    record.armed = {};
-    record.lease_over = {};
-    record.mailbox = 0;
-  }
   record.epoch = epoch;
   record.owner = self_;
   record.claim = {};
@@ -100,14 +90,6 @@ void OwnershipStore::release(PoolIndex pool) {
   record.earlier_boot = false;
 }
 
-void OwnershipStore::disarm(PoolIndex pool) {
-  if (wanted(pool).armed.value() == 0) return;
-  PoolDurable& record = edit(pool);
-  record.armed = Epoch();
-  record.lease_over = {};
-  record.mailbox = 0;
-}
-
 std::optional<PersistRequest> OwnershipStore::next_write(Instant now, bool urgent) {
   const bool paused = retry_at_ && now < *retry_at_ && !urgent;
   if (!dirty_ || in_flight_ || paused) return std::nullopt;
@@ -126,11 +108,8 @@ OwnershipStore::Write OwnershipStore::on_written(std::uint64_t generation) {
 
 OwnershipStore::Write OwnershipStore::on_failed(Instant now, std::uint64_t generation, bool untouched) {
   if (!in_flight_ || in_flight_->generation > generation) return Write::stale;
-  for (PoolIndex i = 0; !untouched && i < durable_.pools.size(); ++i) {
-    const PoolDurable& failed = in_flight_->state.pools[i];
-    doubtful_ |= failed.held && !durable(i).held;
-    doubtful_ |= failed.armed.value() != 0 && durable(i).armed.value() == 0;
-  }
+  for (PoolIndex i = 0; !untouched && i < durable_.pools.size(); ++i)
+    doubtful_ |= in_flight_->state.pools[i].held && !durable(i).held;
   doubtful_ |= !untouched && in_flight_->state.pair.armed && !durable_.pair.armed;
   in_flight_.reset();
   dirty_ = true;

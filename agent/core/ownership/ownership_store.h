@@ -38,8 +38,6 @@ class OwnershipStore {
   // Ends the possession without a release, so the next start needs a new permit.
   void give_up(PoolIndex pool);
   void release(PoolIndex pool);
-  // Stops counting on an older partner's lease.
-  void disarm(PoolIndex pool);
   void roll_back(PoolIndex pool);
 
   // Only one write runs at a time, so a failure affects no later write. `urgent` skips the pause after a failure.
@@ -58,8 +56,6 @@ class OwnershipStore {
     return condition(wanted(pool)) || condition(durable(pool)) ||
            (in_flight_ && condition(in_flight_->state.pools[pool]));
   }
-  // The pool may run here only under a lease.
-  [[nodiscard]] bool leased(PoolIndex pool) const { return wanted(pool).leased || durable(pool).leased; }
 
   // Whether some version of the record that may be on disk relies on the partner's lease.
   [[nodiscard]] bool may_be_armed() const {

@@ -71,8 +71,7 @@ std::optional<TakeoverPermit> TakeoverPermit::from_consent(const PoolDurable& mi
                                                            std::uint64_t own_run_id, std::uint64_t asked_serial,
                                                            std::string_view channel) {
   const bool answered = view.saw_run_id == own_run_id && asked_serial != 0 && view.saw_serial >= asked_serial;
-  // A partner that still relies on an earlier lease of this node could rightly take over when that expires.
-  if (!answered || !holds_nothing(partner) || partner.armed) return std::nullopt;
+  if (!answered || !holds_nothing(partner)) return std::nullopt;
   return TakeoverPermit(PermitKind::released, mine.pool, next_epoch(mine, partner, known), msg::consent_proof(channel));
 }
 
@@ -95,28 +94,6 @@ std::optional<TakeoverPermit> TakeoverPermit::from_kept(const PoolDurable& recor
   if (kept != KeptPool{record.pool, record.epoch} || record.owner != self || record.released || record.earlier_boot)
     return std::nullopt;
   return TakeoverPermit(PermitKind::held, record.pool, record.epoch, msg::possession_proof(record.epoch));
-}
-
-std::optional<TakeoverPermit> TakeoverPermit::from_expiry(const PoolDurable& durable, const NodeName& partner,
-                                                          const ccm::OwnershipDecision& decided, Instant decided_at,
-                                                          Instant now) {
-  const bool claimed = durable.claim.value() != 0 && decided.value.epoch >= durable.claim;
-  const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
-  const Duration wait = expiry_wait(durable.lease_over);
-  if (!claimed || !armed || of_quorum(durable.mailbox) || now - decided_at < wait) return std::nullopt;
-  return TakeoverPermit(PermitKind::expired, durable.pool, decided.value.epoch,
-                        msg::expiry_proof(now - decided_at, wait));
-}
-
-std::optional<TakeoverPermit> TakeoverPermit::from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                          const QuorumWait& quorum_waited) {
-  const bool armed = durable.owner == partner && durable.armed.value() != 0 && durable.armed == durable.epoch;
-  const Duration wait = quorum_wait(quorum_waited.slack, durable.lease_over, durable.lease_over);
-  if (durable.claim.value() == 0 || !armed || !of_quorum(durable.mailbox) ||
-      quorum_waited.newest - quorum_waited.since < wait) {
-    return std::nullopt;
-  }
-  return TakeoverPermit(PermitKind::expired, durable.pool, durable.claim, msg::quorum_proof(quorum_waited, wait));
 }
 
 std::optional<TakeoverPermit> TakeoverPermit::from_order(const PoolDurable& durable, std::string_view not_heard) {

@@ -63,18 +63,6 @@ class TakeoverPermit {
   // The same for a pool that was stopped, and that this node has not given up since (OwnershipStore::keeps).
   static std::optional<TakeoverPermit> from_kept(const PoolDurable& record, const KeptPool& kept, const NodeName& self);
 
-  // For an older partner: `durable` is the record on disk, with the claim and the owner's lease terms. The mailbox
-  // disks decided for this node at or before `decided_at`, after the claim was durable. The argument is in
-  // agent/core/arbiter/lease.h.
-  static std::optional<TakeoverPermit> from_expiry(const PoolDurable& durable, const NodeName& partner,
-                                                   const ccm::OwnershipDecision& decided, Instant decided_at,
-                                                   Instant now);
-
-  // The same for Corosync's quorum. `durable` was on disk before `quorum_waited` began, and `quorum_waited` was
-  // unbroken at its newest check. The argument is in agent/core/arbiter/quorum_lease.h.
-  static std::optional<TakeoverPermit> from_quorum(const PoolDurable& durable, const NodeName& partner,
-                                                   const QuorumWait& quorum_waited);
-
   [[nodiscard]] PermitKind kind() const { return kind_; }
   // The epoch under which the pool may be started, once it is durable.
   [[nodiscard]] Epoch epoch() const { return epoch_; }

@@ -19,7 +19,6 @@ PoolDurable merge_entries(const PoolDurable& found, const PoolDurable& written) 
   merged.resets = written.resets;
   merged.agreed_usage = written.agreed_usage;
   merged.earlier_boot = found.earlier_boot || written.earlier_boot || found.owner != written.owner;
-  if (found.armed != written.armed) merged.armed = Epoch();
   if (found.in_sync_at != written.in_sync_at) merged.in_sync_at.reset();
   if (found.partner_boot != written.partner_boot) merged.partner_boot = BootId();
   return merged;

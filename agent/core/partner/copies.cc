@@ -29,7 +29,7 @@ void Copies::on_seen(Instant now, const CopySeen& seen) {
     entry.agreement = lost_witness ? Agreement::doubted : Agreement::confirmed;
     entry.stored = true;
     entry.stored_witness = seen.witness_earlier;
-    entry.witness = seen.witness_earlier.witness != 0 ? seen.witness_earlier.witness : seen.witness_earlier.promised_on;
+    entry.witness = seen.witness_earlier.witness;
   }
   const bool failed = is_current(before.state) && seen.state == CopyState::absent && !leaving_;
   if (failed || seen.state == CopyState::stale) note_in_sync(seen.pool, std::nullopt);
@@ -81,11 +81,10 @@ bool Copies::current_by_witness(PoolIndex pool) const {
          leases_.read_clean(pool) && (!partner_.responds() || store_.wanted(pool).held);
 }
 
-void Copies::store_agreement(PoolIndex pool, WitnessRecord witness) {
+void Copies::store_agreement(PoolIndex pool) {
   Entry& entry = entries_[pool];
-  witness.witness = entry.witness;
   const bool agreed = entry.agreement == Agreement::confirmed;
-  const WitnessRecord kept = agreed ? witness : WitnessRecord{};
+  const WitnessRecord kept = agreed ? WitnessRecord{leases_.harmless(pool), entry.witness} : WitnessRecord{};
   if (entry.stored != agreed || entry.stored_witness != kept) out_.send(StoreAgreement{pool, agreed, kept});
   entry.stored = agreed;
   entry.stored_witness = kept;

@@ -24,7 +24,7 @@ class Copies {
   void follow_witness(std::uint64_t digest);
   // A shutdown takes the copies down, which is no failure of their disks.
   void expect_removal() { leaving_ = true; }
-  void store_agreement(PoolIndex pool, WitnessRecord witness);
+  void store_agreement(PoolIndex pool);
 
   [[nodiscard]] bool replicated(PoolIndex pool) const { return config_.pools[pool].replicated; }
   [[nodiscard]] const CopySeen& own(PoolIndex pool) const { return entries_[pool].own; }

@@ -4,12 +4,6 @@
 #include <utility>
 
 namespace hapair::agent {
-namespace {
-
-// The rest of the lease is left for the partner to release this node.
-constexpr Duration kPromiseTime = kCopyLease / 2;
-
-}  // namespace
 
 CopyLeases::CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, const OwnershipStore& store,
                        const PartnerTracker& partner)
@@ -19,7 +13,6 @@ CopyLeases::CopyLeases(const EngineConfig& config, const Lifecycle& lifecycle, c
 
 void CopyLeases::on_seen(const CopySeen& seen) {
   Entry& entry = entries_[seen.pool];
-  entry.linked = seen.linked;
   if (applies(seen.pool)) entry.harmless = std::max(entry.harmless, seen.witness_earlier.harmless);
 }
 
@@ -34,11 +27,7 @@ void CopyLeases::on_learned(PoolIndex pool, Instant began, const BallotOutcome& 
   entry.read_at = began;
 }
 
-void CopyLeases::on_checked(PoolIndex pool, const CompleteRead& read) {
-  entries_[pool].read_at = renews_lease(read.shows) ? std::optional(read.began) : std::nullopt;
-}
-
-void CopyLeases::update(std::uint64_t next_serial) {
+void CopyLeases::update() {
   const auto connected = [this](PoolIndex pool) {
     const PartnerPool* theirs = applies(pool) ? partner_.pool(pool) : nullptr;
     return theirs != nullptr && theirs->copy.linked && theirs->copy.state == CopyState::current;
@@ -46,16 +35,9 @@ void CopyLeases::update(std::uint64_t next_serial) {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     Epoch& harmless = entries_[i].harmless;
     if (applies(i)) harmless = std::max(harmless, store_.wanted(i).in_sync_at.value_or(Epoch()));
-    if (connected(i)) harmless = std::max({harmless, partner_.pool(i)->epoch, partner_.pool(i)->ballot_epoch});
-  }
-  const bool promises = !store_.wanted().pair.same_rules && can_promise();
-  if (std::exchange(promised_, promises) && !promises) withdrawn_serial_ = next_serial;
-  for (PoolIndex i = 0; i < entries_.size(); ++i) {
-    if (promised_) {
-      entries_[i].bound = applies(i);
-    } else if (connected(i) && partner_.has_seen(withdrawn_serial_)) {
-      entries_[i].bound = false;
-    }
+    if (!connected(i)) continue;
+    harmless = std::max({harmless, partner_.pool(i)->epoch, partner_.pool(i)->ballot_epoch});
+    if (partner_.has_seen(1)) entries_[i].bound = false;
   }
 }
 
@@ -64,27 +46,14 @@ bool CopyLeases::allows_start(PoolIndex pool) const {
   return !bound(pool) || read_clean(pool) || (clean(pool) && proof && proof->vouches_for_copies);
 }
 
-bool CopyLeases::clean_for(PoolIndex pool, Duration time) const {
+bool CopyLeases::read_clean(PoolIndex pool) const {
   const std::optional<Instant>& read_at = entries_[pool].read_at;
-  return read_at && lifecycle_.last_step() < *read_at + time && clean(pool);
-}
-
-// Without a link, a pool could not be released anyway, so it does not cost the other pools their witness.
-bool CopyLeases::can_promise() const {
-  bool any = false;
-  for (PoolIndex i = 0; i < entries_.size(); ++i) {
-    if (!applies(i)) continue;
-    if (!clean_for(i, kPromiseTime) && (!entries_[i].bound || entries_[i].linked)) return false;
-    any = true;
-  }
-  return any;
+  return read_at && lifecycle_.last_step() < *read_at + kCopyLease && clean(pool);
 }
 
 void CopyLeases::add_wakeups(Wakeup& wakeup) const {
   for (const Entry& entry : entries_) {
-    if (!entry.read_at) continue;
-    wakeup.if_ahead(*entry.read_at + kPromiseTime);
-    wakeup.if_ahead(*entry.read_at + kCopyLease);
+    if (entry.read_at) wakeup.if_ahead(*entry.read_at + kCopyLease);
   }
 }
 

@@ -3,9 +3,9 @@
 // tests/model/witness.pml checks the argument.
 //
 // Terms
-//   promise   This node publishes that it is bound for all replicated pools.
-//   bound     It starts the pool only within kCopyLease of a clean read. It is bound from its start, and until the
-//             partner, with both copies connected and current, has acknowledged a status without the promise.
+//   bound     It starts the pool only within kCopyLease of a clean read. It is bound while its node lease binds it.
+//             It is also bound from its start, because an earlier hapaird may have been, until the partner has
+//             acknowledged its status with both copies connected and current.
 //   clean     The witness shows no decision or vote for the partner above the harmless epoch.
 //   harmless  An epoch is harmless if the partner published it while both copies were connected and current, if it was
 //             decided for this node, or if it was found decided while this node was not bound.
@@ -13,15 +13,12 @@
 // Invariant: a copy that lacks a write which the witness has allowed is not started.
 //
 // Proof
-//   1. The partner counts a ballot only if it began under the promise and without a link, and only until the next
-//      connection. So this node was bound when it began, and stays bound.
+//   1. The partner counts a ballot only if it began while this node was bound and without a link, and only until the
+//      next connection.
 //   2. The ballot's epoch is above all that the partner had published or the witness had decided, so it is not
 //      harmless. This node begins no ballot after a read that is not clean, so it cannot decide a higher one.
-//   3. Every read that begins after the decision shows it (ownership_reader.h).
-//   4. The partner waits for kCopyLease after the decision. By then, every earlier read has expired.
-//
-// With node leases no promise is published. A node is then also bound while its node lease binds it, and the partner
-// publishes the highest harmless epoch.
+//   3. Every read that begins after the decision shows it (ownership_ballot.h).
+//   4. After an earlier read, DRBD holds the start until this node has a ballot of its own. By 2, it gets none.
 //
 // Not covered: a node whose clock stops, as in a paused virtual machine, and the cases in ownership_ballot.h.
 #pragma once
@@ -38,7 +35,6 @@
 
 namespace hapair::agent {
 
-// Part of the protocol: both nodes must use the same value.
 inline constexpr Duration kCopyLease = std::chrono::seconds(10);
 
 class CopyLeases {
@@ -49,30 +45,25 @@ class CopyLeases {
   void on_seen(const CopySeen& seen);
   // A ballot that began at `began` has shown what is decided.
   void on_learned(PoolIndex pool, Instant began, const BallotOutcome& outcome);
-  // A read of the owner, which is compared with its own decision.
-  void on_checked(PoolIndex pool, const CompleteRead& read);
   // Called at every step.
-  void update(std::uint64_t next_serial);
+  void update();
   void add_wakeups(Wakeup& wakeup) const;
 
   [[nodiscard]] bool applies(PoolIndex pool) const { return config_.has_witness() && config_.pools[pool].replicated; }
-  [[nodiscard]] bool promised() const { return promised_; }
   [[nodiscard]] bool allows_start(PoolIndex pool) const;
-  [[nodiscard]] bool read_clean(PoolIndex pool) const { return clean_for(pool, kCopyLease); }
+  [[nodiscard]] bool read_clean(PoolIndex pool) const;
   // The highest decision that this hapaird has seen.
   [[nodiscard]] Epoch decided(PoolIndex pool) const { return entries_[pool].decided; }
   // By the newest read, however old that is.
   [[nodiscard]] bool clean(PoolIndex pool) const { return entries_[pool].partner_epoch <= entries_[pool].harmless; }
   [[nodiscard]] Epoch harmless(PoolIndex pool) const { return entries_[pool].harmless; }
-  // The partner has yet to acknowledge that the promise is withdrawn.
   [[nodiscard]] bool awaits_acknowledgment(PoolIndex pool) const {
-    return !promised_ && entries_[pool].bound && !partner_.has_seen(withdrawn_serial_);
+    return entries_[pool].bound && !partner_.has_seen(1);
   }
 
  private:
   struct Entry {
     bool bound = false;
-    bool linked = false;
     Epoch harmless;
     Epoch decided;
     Epoch partner_epoch;             // the highest that the newest read shows for the partner; may be 0
@@ -82,16 +73,12 @@ class CopyLeases {
   [[nodiscard]] bool bound(PoolIndex pool) const {
     return entries_[pool].bound || (applies(pool) && store_.wanted().pair.bound);
   }
-  [[nodiscard]] bool clean_for(PoolIndex pool, Duration time) const;
-  [[nodiscard]] bool can_promise() const;
 
   const EngineConfig& config_;
   const Lifecycle& lifecycle_;
   const OwnershipStore& store_;
   const PartnerTracker& partner_;
   std::vector<Entry> entries_;
-  bool promised_ = false;
-  std::uint64_t withdrawn_serial_ = 1;  // the first status without the promise
 };
 
 }  // namespace hapair::agent

@@ -8,7 +8,7 @@ namespace {
 // A silence is noticed at most this long after the last heartbeat, unless this node has stalled.
 constexpr Duration kDetection = std::chrono::milliseconds(700);
 
-// For a partner that publishes no timing.
+// For a contact that an earlier release has stored without its timing.
 FenceTiming assumed_timing(EnginePolicy policy) {
   policy.fence_delay = {};
   policy.measured_acting.reset();
@@ -28,9 +28,7 @@ void LastContact::restore(Instant now, const std::optional<Contact>& contact) {
 
 void LastContact::on_status(const BootId& boot, const PartnerView& view, bool responds) {
   if (contact_ && contact_->partner_boot == boot && !responds) return;
-  contact_ = {.partner_boot = boot,
-              .own = fence_timing(config_.policy),
-              .partner = view.fence_timing ? *view.fence_timing : assumed_timing(config_.policy)};
+  contact_ = {.partner_boot = boot, .own = fence_timing(config_.policy), .partner = view.fence_timing};
 }
 
 void LastContact::on_silence(std::optional<Instant> noticed_at, std::optional<Instant> acknowledged_at) {

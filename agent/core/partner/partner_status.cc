@@ -10,6 +10,16 @@ PartnerStatus::PartnerStatus(const EngineConfig& config) : earlier_epochs_(confi
 }
 
 PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
+  const Publication next{block.block.agent_life, block.block.serial};
+  // Ignore an outdated status, which a slower rail can deliver late.
+  const bool replaced = next.run_id == replaced_.run_id && next.serial <= replaced_.serial;
+  if (is_too_old(block.block, block.extension) && !replaced && !is_set_aside_) {
+    if (view_) replaced_ = {view_->run_id, view_->serial};
+    keep_epochs();
+    view_.reset();
+    refused_ = next;
+    return News::too_old;
+  }
   auto view = read_block(block.block, pools_, block.extension);
   if (!view) return News::ignored;
   if (is_set_aside_) {
@@ -18,13 +28,9 @@ PartnerStatus::News PartnerStatus::take(const PartnerBlock& block) {
     return News::ignored;
   }
   const bool restarted = !view_ || view_->run_id != view->run_id;
-  // Ignore an outdated status, which a slower rail can deliver late.
-  const bool replaced = view->run_id == replaced_run_id_ && view->serial <= replaced_serial_;
   if (replaced || (!restarted && view->serial < view_->serial)) return News::ignored;
-  if (restarted && view_) {
-    replaced_run_id_ = view_->run_id;
-    replaced_serial_ = view_->serial;
-  }
+  if (restarted && view_) replaced_ = {view_->run_id, view_->serial};
+  if (refused_) replaced_ = *std::exchange(refused_, std::nullopt);
   view_ = std::move(view);
   boot_id_ = block.boot_id;
   channel_ = block.channel;

@@ -14,7 +14,7 @@ namespace hapair::agent {
 
 class PartnerStatus {
  public:
-  enum class News : std::uint8_t { ignored, updated, restarted };
+  enum class News : std::uint8_t { ignored, updated, restarted, too_old };
 
   explicit PartnerStatus(const EngineConfig& config);
 
@@ -28,6 +28,9 @@ class PartnerStatus {
   void forget();
 
   [[nodiscard]] const std::optional<PartnerView>& view() const { return view_; }
+  // The newest status is from a release before kOldestPartner. There is no view then, so nothing is asked of that
+  // partner or promised to it.
+  [[nodiscard]] bool too_old() const { return refused_.has_value(); }
   [[nodiscard]] const BootId& boot_id() const { return boot_id_; }
   // How the status arrived; empty for a rail.
   [[nodiscard]] const std::string& channel() const { return channel_; }
@@ -36,6 +39,11 @@ class PartnerStatus {
   [[nodiscard]] Epoch earlier_epoch(PoolIndex pool) const { return earlier_epochs_[pool]; }
 
  private:
+  struct Publication {
+    std::uint64_t run_id = 0;
+    std::uint64_t serial = 0;
+  };
+
   void keep_epochs();
 
   std::vector<PoolName> pools_;
@@ -44,8 +52,8 @@ class PartnerStatus {
   std::string channel_;
   std::optional<PartnerView> set_aside_;
   BootId set_aside_boot_id_;
-  std::uint64_t replaced_run_id_ = 0;  // the previous hapaird, whose last reads may arrive late
-  std::uint64_t replaced_serial_ = 0;
+  Publication replaced_;  // the last one of the previous hapaird, whose reads may arrive late
+  std::optional<Publication> refused_;
   std::vector<Epoch> earlier_epochs_;
   bool is_set_aside_ = false;
 };

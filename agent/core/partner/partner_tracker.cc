@@ -144,7 +144,7 @@ void PartnerTracker::prove_by_shutdown(Instant now) {
   if (!went_down_ || verdict() != Verdict::unreachable || !view() || !view()->leaving || proven_down()) return;
   const auto has_left = [](const PartnerPool& pool) {
     const bool idle = pool.state == PoolState::unsettled || pool.state == PoolState::elsewhere ||
-                      pool.state == PoolState::released || (pool.state == PoolState::probing && !pool.digest);
+                      pool.state == PoolState::released || (pool.state == PoolState::probing && !pool.configured);
     return idle && !pool.in_use && pool.claim == Epoch();
   };
   if (std::ranges::all_of(view()->pools, has_left) && view()->unknown_pool.empty())
@@ -185,11 +185,13 @@ PartnerStatus::News PartnerTracker::on_block(Instant now, const PartnerBlock& bl
     on_heard(block.heard, block.channel);
     follow_boot(block.boot_id);
   }
+  const bool was_too_old = too_old();
   const PartnerStatus::News news = status_.take(block);
   if (news == PartnerStatus::News::ignored) return news;
   heard_at_ = now;
-  news == PartnerStatus::News::restarted ? proof_.on_return(now) : proof_.drop();
-  contact_.on_status(block.boot_id, *view(), responds());
+  news == PartnerStatus::News::updated ? proof_.drop() : proof_.on_return(now);
+  if (too_old() && !was_too_old) out_.log(now, 0, msg::PartnerTooOld{});
+  if (view()) contact_.on_status(block.boot_id, *view(), responds());
   return news;
 }
 

@@ -65,14 +65,11 @@ class PartnerTracker {
   [[nodiscard]] const RunningEvidence& running() const { return running_; }
   [[nodiscard]] bool runs(Instant now) const { return running_.runs(now, config_.policy.beats_end); }
   [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
-  // Only a partner that publishes digests can show which pool differs.
   [[nodiscard]] bool configuration_differs(PoolIndex index) const {
-    if (!view() || !view()->extended) return false;
-    const PoolPlan& plan = config_.pools[index];
-    return pool(index)->digest != plan.digest ||
-           pool(index)->full_digests.value_or(plan.full_digests) != plan.full_digests;
+    return lacks(index) || (view() && pool(index)->full_digests != config_.pools[index].full_digests);
   }
-  [[nodiscard]] bool lacks(PoolIndex index) const { return view() && view()->extended && !pool(index)->digest; }
+  [[nodiscard]] bool lacks(PoolIndex index) const { return view() && !pool(index)->configured; }
+  [[nodiscard]] bool too_old() const { return status_.too_old(); }
   [[nodiscard]] const StoredProof& proof() const { return proof_; }
   [[nodiscard]] bool proven_down() const { return proof_.covers_all_pools(); }
   // When the partner last responded, or published a new status.

@@ -18,7 +18,7 @@ void Publisher::update(Instant now, PublishedView view) {
   const bool reliable = theirs && !store_.doubtful();
   const bool unheard = contact_.lost(now);
   const auto asks = [](const PartnerPool& pool) {
-    return pool.request != PoolRequest::none || pool.unleased || pool.copy.request == CopyRequest::prepare;
+    return pool.request != PoolRequest::none || pool.copy.request == CopyRequest::prepare;
   };
   const bool asked = lifecycle_.active() && reliable && !unheard &&
                      (theirs->serial != acknowledged_serial_ || theirs->run_id != acknowledged_run_id_) &&

@@ -83,7 +83,7 @@ void PlannedMoves::take_veto(Instant now, const VetoDone& done, const Move& move
 bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
   if (move.event == PoolEvent::operator_giveback) {
     const auto refusal = giveback_refusal(pool, move.ignore_vetoes);
-    if (refusal) out_.log(now, pool, move.decision, msg::GivebackCancelled{*refusal});
+    if (refusal) out_.log(now, pool, move.decision, msg::GivebackCancelled{refusal->why});
     return !refusal;
   }
   if (is_automatic(move.event)) {
@@ -277,7 +277,7 @@ std::optional<Instant> PlannedMoves::home_safe_at(PoolIndex pool, Instant stable
   return needs_fence && limit_.reached(view_.lifecycle.last_step()) ? std::max(due, limit_.lifts_at()) : due;
 }
 
-std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignore_vetoes) const {
+std::optional<Refused> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignore_vetoes) const {
   const PoolMachine& machine = view_.pools[pool];
   const std::optional<Move>& pending = entries_[pool].pending;
   if (pending && pending->event == PoolEvent::operator_giveback && !machine.in(PoolState::elsewhere)) {
@@ -300,7 +300,7 @@ std::optional<std::string> PlannedMoves::giveback_refusal(PoolIndex pool, bool i
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_differs});
   if (const auto obstacle = readiness_obstacle(view_, pool, MoveTarget::partner);
       obstacle && !ignore_vetoes && machine.in(PoolState::serving))
-    return out_.render(pool, msg::Obstructed{*obstacle});
+    return Refused(out_.render(pool, msg::Obstructed{*obstacle}), passes(*obstacle));
   if (view_.partner.pool(pool)->failed_there) return out_.render(pool, msg::FailedOnPartner{});
   if (!network_.partner_no_worse_since(pool)) return out_.render(pool, msg::PartnerNetworkDown{});
   return std::nullopt;

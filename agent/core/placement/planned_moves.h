@@ -52,7 +52,7 @@ class PlannedMoves {
   [[nodiscard]] std::optional<Instant> network_move_at(PoolIndex pool) const;
   [[nodiscard]] std::optional<Instant> copy_move_at(PoolIndex pool) const;
   // Why an operator cannot give the pool back.
-  [[nodiscard]] std::optional<std::string> giveback_refusal(PoolIndex pool, bool ignore_vetoes) const;
+  [[nodiscard]] std::optional<Refused> giveback_refusal(PoolIndex pool, bool ignore_vetoes) const;
   // True if giveback.limit keeps the pool from going home automatically.
   [[nodiscard]] bool kept_by_limit(PoolIndex pool) const;
   [[nodiscard]] bool pending(PoolIndex pool) const { return entries_[pool].pending.has_value(); }

@@ -169,8 +169,7 @@ bool PoolMachine::holds(Guard guard, const PoolFacts& facts) const {
     case Guard::by_partner:
       return facts.partner_obeyed_poison;
     case Guard::lease_may_return:
-      return stop_cause_ == StopCause::lease && held_here && !facts.lost_to_claim && !facts.shutting_down &&
-             (store_.leased(index_) || store_.wanted().pair.same_rules || store_.wanted().pair.bound);
+      return stop_cause_ == StopCause::lease && held_here && !facts.lease_claimed && !facts.shutting_down;
     case Guard::lease_awaited:
       return awaits_lease_ && !anything_runs();
     case Guard::taker_is_deaf:
@@ -428,8 +427,7 @@ std::optional<PoolEvent> PoolMachine::on_storage_checked(Instant now, const Stor
 // must keep covering. If the record was lost, assume that it promised a lease.
 bool PoolMachine::may_have_started() const {
   const PoolDurable& record = store_.wanted(index_);
-  return record.held || store_.leased(index_) ||
-         (record.owner.empty() && config_.policy.lease_arbiter != LeaseArbiter::none);
+  return record.held || record.leased || (record.owner.empty() && config_.policy.lease_arbiter != LeaseArbiter::none);
 }
 
 PoolEvent PoolMachine::refuse_start(std::string why) {

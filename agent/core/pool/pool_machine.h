@@ -70,7 +70,6 @@ struct PoolFacts {
   bool partner_obeyed_poison = false;  // the partner confirmed the last fence by obeying poison
   bool lease_expired = false;          // it runs only under a lease, and has none now
   bool lease_claimed = false;          // it runs only under a lease, and the partner has committed a claim
-  bool lost_to_claim = false;          // a claim by the partner ended the pool's last lease
   Epoch epoch_to_claim{};
   std::uint64_t next_serial = 0;  // the serial of this node's next status
   std::optional<Duration> offer_timeout{};

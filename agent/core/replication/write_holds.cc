@@ -64,7 +64,7 @@ void WriteHolds::decide(Instant now, PoolIndex pool) {
     return answer(now, pool, HoldAnswer::refused, Cause::not_current);
   if (partner_off() && view_.copies.eligible(pool) && (witness_.decided(pool) || !witness_.required(pool)))
     return answer(now, pool, HoldAnswer::partner_off, Cause::partner_off);
-  if (witness_.proven(now, pool) && view_.copies.eligible(pool))
+  if (witness_.proven(pool) && view_.copies.eligible(pool))
     return answer(now, pool, HoldAnswer::partner_outdated, Cause::witness);
   if (entry.request == CopyRequest::prepare) {
     if (view_.partner.has_seen(entry.prepared_serial)) entry.request = CopyRequest::outdate;

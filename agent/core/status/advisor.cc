@@ -95,7 +95,7 @@ NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
   const bool fence_may_help = wants_fence(view.rules.decide(now, pool)) && !fence_has_failed(view, pool);
   const bool stuck = view.pools[pool].in(PoolState::fencing) && view.partner.verdict() == Verdict::unreachable &&
-                     now >= view.partner.silence_over_at() && view.partner_leases.expiry_possible(pool) &&
+                     now >= view.partner.silence_over_at() && view.partner_leases.armed() &&
                      !view.source().expiry_at(pool) && !fence_may_help;
   if (!stuck) return {};
   const bool mailbox = view.config.policy.lease_arbiter == LeaseArbiter::mailbox;
@@ -132,7 +132,7 @@ NodeReason lapsed_lease_reason(const EngineState& view, PoolIndex pool) {
                         view.config.partner.view())};
   }
   return {fmt::format("{} is not started: this node has no lease, because {}", name_of(view, pool),
-                      view.out.render(view.source().renewal_problem(now, pool))),
+                      view.out.render(view.source().renewal_problem(now))),
           fmt::format(
               "run {0} and repair the cause; or verify that {1} is powered off, then run here: hapair confirm-down {1}",
               view.config.has_witness() ? "hapair mailbox check" : "corosync-quorumtool", view.config.partner.view())};
@@ -143,8 +143,7 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
   for (const PoolIndex i : pools) {
     if (NodeReason reason = lapsed_lease_reason(view, i); !reason.empty()) return reason;
     const PoolMachine& pool = view.pools[i];
-    const bool retried =
-        fence_has_failed(view, i) && view.may_take_automatically(i) && !view.partner_leases.expiry_possible(i);
+    const bool retried = fence_has_failed(view, i) && view.may_take_automatically(i) && !view.partner_leases.armed();
     if (retried && (pool.claims() || pool.takeover_refused()) && !pool.disk_refused()) {
       return {
           fmt::format("{} is not taken over: fencing was not confirmed", name_of(view, i)),
@@ -164,14 +163,15 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
         !view.fence.in_flight()) {
       return {fmt::format("{} is not taken over yet: {} has shut down cleanly and may be rebooting", name_of(view, i),
                           partner),
-              fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(view, i))};
+              fmt::format("wait for its boot, or run here: hapair takeover {} (this fences it)", name_of(view, i)),
+              true};
     }
     if (NodeReason reason = uncommitted_claim_reason(view, i); !reason.empty()) return reason;
   }
   for (const PoolIndex i : pools) {
     if (!view.source().expiry_at(i)) continue;
     return {fmt::format("{} is not taken over yet: the lease of {} has not expired", name_of(view, i), partner),
-            "wait for the takeover, which needs no operator; hapair why shows when it is due"};
+            "wait for the takeover, which needs no operator; hapair why shows when it is due", true};
   }
   return {};
 }
@@ -216,10 +216,11 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
                                         heartbeat::text_of(view.partner.verdict()));
     const Instant now = view.lifecycle.last_step();
     const LastContact& contact = view.partner.contact();
-    if (contact.alone() && now < contact.wait_ends() && view.partner_leases.node_armed() &&
-        view.config.policy.has_mailbox && view.node_lease.fresh(now) && !view.source().partner_is_member() &&
+    if (contact.alone() && now < contact.wait_ends() && view.partner_leases.armed() && view.config.policy.has_mailbox &&
+        view.node_lease.fresh(now) && !view.source().partner_is_member() &&
         std::ranges::all_of(pools, [&view](PoolIndex pool) { return view.may_take_automatically(pool); }))
-      return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner)};
+      return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner),
+              true};
     return {why, view.config.policy.fences && !view.fence.devices_broken()
                      ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
                      : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner,
@@ -268,6 +269,7 @@ NodeReason without_refused_confirmation(const EngineState& view, NodeReason reas
   const std::string_view partner = view.config.partner.view();
   if (!reason.why.contains(evidence)) reason.why += fmt::format("; {} {}", partner, evidence);
   reason.to_do = fmt::format("repair the links, or switch {} off", partner);
+  reason.passes = false;
   return reason;
 }
 

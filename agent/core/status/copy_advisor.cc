@@ -17,8 +17,6 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
   std::string why =
       fmt::format("writes to {} wait: its replication link is down, and the copy on {} could still be served",
                   view.config.pools[pool].name.view(), partner);
-  if (view.witness.proof_at(pool))
-    return {std::move(why), "wait a few seconds: the witness has chosen this copy, and the other one is expiring"};
   if (view.partner.responds())
     return {std::move(why), fmt::format("repair the link, or run hapair status on {}", partner)};
   const NodeReason obstacle = fence_obstacle(view, view.rules.decide(view.lifecycle.last_step(), pool));

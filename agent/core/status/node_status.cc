@@ -130,7 +130,6 @@ PublishedView published_view(const EngineState& view, Instant now) {
   published.fence_timing = fence_timing(view.config.policy);
   published.fence_targets = view.config.policy.fence_targets;
   published.mailbox = view.basis.digest();
-  published.bound_by_witness = view.copy_leases.promised();
   // Publish only stored directives, as the partner assumes. If the disk is failing, publish the unstored ones too.
   const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
   published.standby = directives.standby;
@@ -152,8 +151,8 @@ PublishedView published_view(const EngineState& view, Instant now) {
     if (pool.in(PoolState::asking)) entry.request = PoolRequest::answer;
     if (pool.in(PoolState::requesting))
       entry.request = pool.overrides_vetoes() ? PoolRequest::hand_over_now : PoolRequest::hand_over;
-    // A node that cannot write its record cannot take a pool either.
-    entry.failed_here = pool.failed_here() || view.store.failing();
+    // A node that cannot write its record, or does not read the partner's offers, cannot take a pool either.
+    entry.failed_here = pool.failed_here() || view.store.failing() || view.partner.too_old();
     entry.wants_fence = view.evacuation.complete && std::ranges::count(view.evacuation.stuck, i) > 0;
     entry.wants_fence |= std::ranges::count(view.evacuation.abandoned, i) > 0;
     entry.vetoes = view.moves.request_vetoed(i) || entry.wants_fence ||
@@ -166,8 +165,6 @@ PublishedView published_view(const EngineState& view, Instant now) {
     entry.full_digests = view.config.pools[i].full_digests;
     entry.ballot_epoch = view.copy_leases.decided(i);
     entry.storage = view.storage_records.summary(i);
-    entry.leased = view.leases.offered(i) && record.leased && view.store.wanted(i).leased;
-    entry.unleased = view.leases.cancelling(i);
     published.replicates |= view.copies.replicated(i);
     if (!view.partner.view() || view.partner.view()->replicates) {
       entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
@@ -179,7 +176,6 @@ PublishedView published_view(const EngineState& view, Instant now) {
     }
     entry.in_use = pool.used_by_others();
     if (entry.in_use || pool.storage().pending(StorageCheck::Purpose::consent)) withhold_consent(view, i, entry);
-    entry.armed = view.store.in_any_version(i, [](const PoolDurable& version) { return version.armed.value() != 0; });
   }
   return published;
 }
@@ -207,9 +203,9 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .network_problem = view.network.problem(index),
           .giveback_due = view.moves.vetoed(index) ? std::nullopt : view.moves.giveback_at(index),
           .giveback_limit_reached = view.moves.kept_by_limit(index),
-          .leased = view.store.leased(index) || under_node_lease,
-          .lease_over = under_node_lease ? view.node_lease.end_of(index) : view.leases.end_of(index),
-          .armed = view.partner_leases.expiry_possible(index) && !pool.held_here(),
+          .leased = under_node_lease,
+          .lease_over = under_node_lease ? std::optional(view.node_lease.end_of(index)) : std::nullopt,
+          .armed = view.partner_leases.armed() && !pool.held_here(),
           .expiry = view.source().expiry_at(index),
           .ordered = view.placement().order(index) == ClusterOrder::promoted,
           .may_be_held = view.store.doubtful() || view.store.in_any_version(index, std::mem_fn(&PoolDurable::held)),
@@ -218,7 +214,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .maintenance = view.inhibitions.directed(index, Directive::kMaintenance),
           .pinned_to = view.inhibitions.pinned_to(index),
           .directive_stored = record.directive == view.store.wanted(index).directive &&
-                              (theirs == nullptr || !theirs->digest || theirs->directive == record.directive),
+                              (theirs == nullptr || !theirs->configured || theirs->directive == record.directive),
           .differs = theirs != nullptr && view.partner.configuration_differs(index),
           .holder = pool.in(PoolState::serving) ? "" : pool.storage().holder(),
           .checking_storage = pool.storage().pending() && !pool.storage().pending(StorageCheck::Purpose::routine),
@@ -236,7 +232,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
 bool standby_stored(const EngineState& view) {
   const StandbyDirectives& stored = view.store.durable().standby;
   const std::optional<PartnerView>& theirs = view.partner.view();
-  const bool unheard = !view.partner.responds() || !theirs || !theirs->extended;
+  const bool unheard = !view.partner.responds() || !theirs;
   return stored == view.store.wanted().standby &&
          (unheard || theirs->standby == StandbyDirectives{stored.partner, stored.own});
 }

@@ -1,8 +1,8 @@
 #include "agent/core/view/engine_state.h"
 
 #include <algorithm>
+#include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
-#include "agent/core/mailbox/mailbox_source.h"
 #include "agent/core/messages/node_messages.h"
 #include "agent/core/messages/pool_messages.h"
 #include "agent/core/partner/silence.h"
@@ -72,9 +72,8 @@ PoolFacts EngineState::facts(Instant now, PoolIndex pool) const {
           .partner_silent = is_silent(partner.verdict()),
           .partner_runs_above = ownership.partner_runs_above(pool),
           .partner_obeyed_poison = history.last() && history.last()->by_partner && !partner.proof().covers(pool),
-          .lease_expired = leases.expired(now, pool) || !node_lease.allows_start(now, pool),
-          .lease_claimed = leases.claimed(pool) || node_lease.lost(now, pool),
-          .lost_to_claim = leases.lost_to_claim(pool) || node_lease.lost(now, pool),
+          .lease_expired = !node_lease.allows_start(now, pool),
+          .lease_claimed = node_lease.lost(now, pool),
           .epoch_to_claim = ownership.epoch_to_claim(pool, basis.enabled()),
           .next_serial = publisher.next_serial(),
           .offer_timeout = placement().offer_timeout(),

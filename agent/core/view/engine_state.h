@@ -12,7 +12,6 @@
 #include "agent/core/fencing/reset_limit.h"
 #include "agent/core/lease/lease_agreement.h"
 #include "agent/core/lease/node_slot.h"
-#include "agent/core/older/lease_manager.h"
 #include "agent/core/pair/pair_state.h"
 #include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
@@ -46,7 +45,7 @@ class EngineState : public PairState {
   [[nodiscard]] std::string poison_obstacle() const;
 
   LeaseBasis basis;
-  PartnerLeases partner_leases{config, store, poison, partner, pools, basis};
+  PartnerLeases partner_leases{store, partner, basis};
   FenceCoordinator fence;
   PowerPoll power;
   FenceLimit limit{config, lifecycle, store};
@@ -54,7 +53,7 @@ class EngineState : public PairState {
   FenceHistory history{config, out, inhibitions, partner, pools};
   NodeLease node_lease{*this, basis, store, partner, publisher};
   NodeSlot node_slot{*this, out, basis, node_lease, partner_leases};
-  WitnessBallots witness{*this, basis, partner_leases};
+  WitnessBallots witness{*this, partner_leases};
   WriteHolds write_holds{*this, out, publisher, witness};
   CopyOutdater outdater{*this, out, fence};
 
@@ -63,7 +62,6 @@ class EngineState : public PairState {
   std::unique_ptr<Placement> placement_;
 
  public:
-  LeaseManager leases{*this, out, store, basis, partner_leases, *source_};
   LeaseAgreement agreement{*this, store, publisher, basis, node_lease, partner_leases, *source_};
   ClientNetwork network{config, out, partner};
   DiskSigns signs{config, out, partner, pools, network};

@@ -6,7 +6,6 @@
 
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
-#include "agent/core/older/cancelling_proof.h"
 #include "agent/core/partner/silence.h"
 #include "agent/core/view/engine_state.h"
 #include "heartbeat/verdict.h"
@@ -79,8 +78,8 @@ bool FenceRules::only_lease_left(Instant now, PoolIndex pool, FenceReason reason
       !view_.config.policy.queries_power)
     return true;
   if (reason != FenceReason::held_writes)
-    return view_.partner_leases.expiry_possible(pool) && (!view_.config.policy.fences || claim(pool).fence_failed);
-  return view_.node_lease.fresh(now) ? view_.witness.by_node_lease(pool) : view_.witness.required(pool);
+    return view_.partner_leases.armed() && (!view_.config.policy.fences || claim(pool).fence_failed);
+  return view_.node_lease.fresh(now) ? view_.witness.available(pool) : view_.witness.required(pool);
 }
 
 bool FenceRules::never_heard() const {
@@ -108,7 +107,7 @@ bool FenceRules::may_claim_unsettled(Instant now, PoolIndex pool) const {
   if (!contact.alone() || view_.proof_for(pool) != nullptr) return true;
   if (now < contact.wait_ends() || !is_silent(view_.partner.verdict())) return false;
   return view_.power.reads_off() || (disks_suffice(pool) && disks_quiet()) ||
-         (view_.partner_leases.node_armed() && view_.node_lease.fresh(now) && !view_.source().partner_is_member());
+         (view_.partner_leases.armed() && view_.node_lease.fresh(now) && !view_.source().partner_is_member());
 }
 
 const Claim& FenceRules::claim(PoolIndex pool) const {
@@ -153,8 +152,6 @@ bool FenceRules::wants_power_state(Instant now) const {
 
 bool FenceRules::lacks_proof() const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    // With an older partner, a proof also cancels the expired lease of a pool.
-    if (view_.pools[i].awaits_lease() && view_.store.leased(i) && !proof_cancels_leases(view_.partner)) return true;
     if (view_.write_holds.depends_on_partner(i) ||
         (view_.pools[i].in(PoolState::fencing) && view_.proof_for(i) == nullptr))
       return true;
@@ -196,9 +193,8 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
         return std::max(view_.partner.silence_over_at(),
                         view_.lifecycle.started_at() + view_.partner.silence_timeout());
       // The partner may have the quorum, so let its fence pass first.
-      if (const auto& theirs = view_.partner.view();
-          theirs && theirs->fence_timing && view_.source().withholds_fence(now))
-        return view_.partner.silence().turns_since() + theirs->fence_timing->wait + theirs->fence_timing->acting +
+      if (const auto& theirs = view_.partner.view(); theirs && view_.source().withholds_fence(now))
+        return view_.partner.silence().turns_since() + theirs->fence_timing.wait + theirs->fence_timing.acting +
                kSplitMargin;
       return is_silent(view_.partner.verdict()) ? automatic_fence_at() : view_.partner.silence_over_at();
     case ClaimCause::request:
@@ -271,8 +267,7 @@ bool FenceRules::turns_fixed() const {
 }
 
 bool FenceRules::provable(PoolIndex pool) const {
-  return view_.config.policy.fences ||
-         (view_.partner_leases.expiry_possible(pool) && !view_.source().partner_keeps_lease()) ||
+  return view_.config.policy.fences || (view_.partner_leases.armed() && !view_.source().partner_keeps_lease()) ||
          view_.proof_for(pool) != nullptr;
 }
 

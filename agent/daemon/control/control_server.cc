@@ -25,6 +25,8 @@ void tell(const CommandReply& answer, control::v1::Reply& reply) {
   reply.mutable_command()->set_accepted(answer.accepted);
   reply.mutable_command()->set_reason(answer.text);
   reply.mutable_command()->set_decision(answer.decision);
+  reply.mutable_command()->set_retry(answer.retry);
+  reply.mutable_command()->set_under_way(answer.under_way);
   for (const PoolName& pool : answer.pools) reply.mutable_command()->add_pools(pool.text());
 }
 

@@ -9,7 +9,6 @@ namespace hapair::agent {
 namespace {
 
 constexpr std::uint64_t kRelayMagic = 0x59414c4552504148;  // "HAPRELAY"
-constexpr std::uint16_t kSignedVersion = 1;
 constexpr std::uint16_t kEncryptedVersion = 2;
 
 struct HeaderLayout {
@@ -22,11 +21,6 @@ struct HeaderLayout {
 };
 static_assert(sizeof(HeaderLayout) + ccm::kMacBytes == kRelayOverheadBytes);
 static_assert(sizeof(RelaySalt) + crypto_aead_xchacha20poly1305_ietf_ABYTES == ccm::kMacBytes);
-
-ccm::Mac frame_mac(std::string_view bytes, const RelayRunIds& run_ids, const ccm::Key& key) {
-  return ccm::mac_of(key.derive("relay 1", {}),
-                     {std::as_bytes(std::span(&run_ids, 1)), std::as_bytes(std::span(bytes))});
-}
 
 struct CipherInputs {
   struct {
@@ -43,21 +37,13 @@ static_assert(sizeof(CipherInputs::data) == 48 &&
 
 const unsigned char* raw(const void* bytes) { return static_cast<const unsigned char*>(bytes); }
 
-HeaderLayout header_of(const RelayFrame& frame, std::uint16_t version) {
+HeaderLayout header_of(const RelayFrame& frame) {
   return {kRelayMagic,
-          version,
+          kEncryptedVersion,
           static_cast<std::uint16_t>(frame.kind),
           static_cast<std::uint32_t>(frame.payload.size()),
           frame.sequence,
           frame.ticket};
-}
-
-bool verify(std::string_view bytes, const RelayRunIds& run_ids, const ccm::Key& key, std::string& payload) {
-  const std::string_view signed_bytes = bytes.substr(0, bytes.size() - ccm::kMacBytes);
-  if (!ccm::same({raw(bytes.data() + signed_bytes.size()), ccm::kMacBytes}, frame_mac(signed_bytes, run_ids, key)))
-    return false;
-  payload = signed_bytes.substr(sizeof(HeaderLayout));
-  return true;
 }
 
 bool decrypt(std::string_view bytes, CipherInputs inputs, const ccm::Key& key, std::string& payload) {
@@ -71,16 +57,8 @@ bool decrypt(std::string_view bytes, CipherInputs inputs, const ccm::Key& key, s
 
 }  // namespace
 
-std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key) {
-  const HeaderLayout header = header_of(frame, kSignedVersion);
-  std::string bytes(reinterpret_cast<const char*>(&header), sizeof header);
-  bytes += frame.payload;
-  const ccm::Mac mac = frame_mac(bytes, run_ids, key);
-  return bytes.append(mac.begin(), mac.end());
-}
-
 std::string encrypt_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key, const RelaySalt& salt) {
-  const CipherInputs inputs{{run_ids, header_of(frame, kEncryptedVersion)}, {salt, frame.sequence}};
+  const CipherInputs inputs{{run_ids, header_of(frame)}, {salt, frame.sequence}};
   std::string bytes(kRelayOverheadBytes + frame.payload.size(), '\0');
   std::memcpy(bytes.data(), &inputs.data.header, sizeof(HeaderLayout));
   std::memcpy(bytes.data() + sizeof(HeaderLayout), salt.data(), salt.size());
@@ -96,14 +74,11 @@ std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids
   HeaderLayout header{};
   std::memcpy(&header, bytes.data(), sizeof header);
   RelayFrame frame{static_cast<RelayFrame::Kind>(header.kind), header.sequence, header.ticket, ""};
-  const bool known = header.magic == kRelayMagic &&
-                     (header.version == kSignedVersion || header.version == kEncryptedVersion) &&
+  const bool known = header.magic == kRelayMagic && header.version == kEncryptedVersion &&
                      frame.kind >= RelayFrame::Kind::request && frame.kind <= RelayFrame::Kind::storage_records;
   if (!known || header.payload_bytes != bytes.size() - kRelayOverheadBytes) return std::nullopt;
   const auto opens = [&](const ccm::Key& key) {
-    return header.version == kSignedVersion
-               ? verify(bytes, run_ids, key, frame.payload)
-               : decrypt(bytes, {{run_ids, header}, {{}, header.sequence}}, key, frame.payload);
+    return decrypt(bytes, {{run_ids, header}, {{}, header.sequence}}, key, frame.payload);
   };
   if (keys.find(opens) == nullptr) return std::nullopt;
   return frame;

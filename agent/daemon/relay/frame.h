@@ -1,15 +1,13 @@
-// A request or reply between the two hapairds. Ports are not authenticated, so each frame has a MAC.
+// A request or reply between the two hapairds. Ports are not authenticated, so each frame is encrypted with
+// XChaCha20-Poly1305. Its additional data is the run IDs and the header.
 //
 //    0  magic "HAPRELAY", version u16, kind u16, payload length u32
 //   16  sequence u64, which rises with each frame of the sender's run; ticket u64
-//   32  the payload, a message of proto/control.proto, connections (agent/types/address/connection.h), or
-//       storage records (agent/base/state/storage_format.h)
-//  end  MAC of the sender's run ID, the receiver's run ID and all bytes before
-//
-// Version 2 is encrypted with XChaCha20-Poly1305, whose additional data is the run IDs and the header.
-//
 //   32  16 random bytes, which with the sequence are the nonce
 //   48  the encrypted payload, and a tag of 16 bytes
+//
+// The payload is a message of proto/control.proto, connections (agent/types/address/connection.h), or storage records
+// (agent/base/state/storage_format.h).
 #pragma once
 
 #include <array>
@@ -42,10 +40,8 @@ struct RelayRunIds {
   std::uint64_t receiver = 0;
 };
 
-std::string seal_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key);
 using RelaySalt = std::array<std::byte, 16>;
 std::string encrypt_frame(const RelayFrame& frame, RelayRunIds run_ids, const ccm::Key& key, const RelaySalt& salt);
-// Accepts both versions.
 std::optional<RelayFrame> open_frame(std::string_view bytes, RelayRunIds run_ids, const ccm::LinkKeys& keys);
 
 }  // namespace hapair::agent

@@ -83,8 +83,7 @@ bool Relay::send_storage_records(std::string encoded) {
          send(RelayFrame::Kind::storage_records, 0, std::move(encoded));
 }
 
-void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts) {
-  partner_decrypts_ = decrypts;
+void Relay::on_partner_status(std::uint64_t run_id, bool wants_relay) {
   if (std::exchange(partner_run_id_, run_id) != run_id) partner_sequence_ = 0;
   if (std::exchange(partner_wants_, wants_relay) != wants_relay) call_again_at(timer_, clock_.now());
 }
@@ -107,10 +106,7 @@ std::expected<void, std::string> Relay::send(RelayFrame::Kind kind, std::uint64_
   const RelayRunIds run_ids{run_id_, partner_run_id_};
   RelaySalt salt{};
   ccm::SystemRandom().fill(salt);
-  // Without a status of the partner, nobody could open the frame anyway.
-  const bool encrypts = partner_decrypts_ || partner_run_id_ == 0;
-  port_->send(encrypts ? encrypt_frame(frame, run_ids, keys->current, salt)
-                       : seal_frame(frame, run_ids, keys->current));
+  port_->send(encrypt_frame(frame, run_ids, keys->current, salt));
   return {};
 }
 

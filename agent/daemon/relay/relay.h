@@ -21,7 +21,7 @@
 
 namespace hapair::agent {
 
-// The bit of NodeField::mixed_high by which a node says that it can open encrypted frames. Wire format.
+// The bit of NodeField::mixed_high without which 0.5.0 would not encrypt its frames. Wire format.
 inline constexpr std::uint32_t kDecryptsRelay = 1U << 31U;
 
 class Relay {
@@ -44,7 +44,7 @@ class Relay {
   bool send_report(const control::v1::NodeReport& report);
   bool send_storage_records(std::string encoded);
   // Call with the values from the partner's authenticated status.
-  void on_partner_status(std::uint64_t run_id, bool wants_relay, bool decrypts);
+  void on_partner_status(std::uint64_t run_id, bool wants_relay);
   [[nodiscard]] bool wanted() const { return wanted_until_.has_value(); }
 
  private:
@@ -73,7 +73,6 @@ class Relay {
   std::uint64_t partner_run_id_ = 0;
   std::uint64_t partner_sequence_ = 0;
   bool partner_wants_ = false;
-  bool partner_decrypts_ = false;
 };
 
 }  // namespace hapair::agent

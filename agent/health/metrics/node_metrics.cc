@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <array>
+#include <map>
 
 #include "agent/base/events/record_tally.h"
 #include "agent/config/policy_config.h"
@@ -25,6 +27,7 @@ constexpr Metric kOperator{"hapair_operator_needed", "Whether hapair status show
 constexpr Metric kHealth{"hapair_health", "The result of hapair health: 0 ok, 1 warning, 2 critical."};
 constexpr Metric kPossible{"hapair_takeover_possible",
                            "Whether the node in the label taker could take over from its partner now."};
+constexpr Metric kFinding{"hapair_finding", "How many findings or notices of hapair health have this code."};
 constexpr Metric kPlanned{"hapair_health_planned", "Whether only an operator's holds cause the current health level."};
 constexpr Metric kHeld{"hapair_takeover_held",
                        "Whether only an operator's holds keep the node in the label taker from taking over."};
@@ -88,6 +91,27 @@ void show_fencing(const control::v1::StatusReply& status, Exposition& page) {
   page.add(kLongestSilence, {}, seconds_of_ns(static_cast<double>(status.longest_silence_ns())));
 }
 
+// `of_node` is the node with the problem. Both nodes usually report the same findings.
+void show_findings(const control::v1::Health& health, Exposition& page) {
+  std::map<std::array<std::string, 6>, int> counts;
+  for (const auto* list : {&health.findings(), &health.notices()}) {
+    for (const control::v1::HealthFinding& each : *list)
+      ++counts[{each.code(), each.level(), each.planned() ? "true" : "false", each.node(), each.pool(),
+                each.subject()}];
+  }
+  for (const auto& [key, count] : counts) {
+    const auto& [code, level, planned, node, pool, subject] = key;
+    page.add(kFinding,
+             {{"code", code},
+              {"level", level},
+              {"planned", planned},
+              {"of_node", node},
+              {"pool", pool},
+              {"subject", subject}},
+             count);
+  }
+}
+
 void show_health(const control::v1::StatusReply& status, Exposition& page) {
   if (!status.has_health()) return;
   const std::string& level = status.health().level();
@@ -96,6 +120,7 @@ void show_health(const control::v1::StatusReply& status, Exposition& page) {
     page.add(kPossible, {{"taker", direction.to()}}, direction.possible() ? 1 : 0);
     page.add(kHeld, {{"taker", direction.to()}}, direction.planned() ? 1 : 0);
   }
+  show_findings(status.health(), page);
   page.add(kPlanned, {}, status.health().planned() ? 1 : 0);
   page.add(kPartnerStandby, {}, std::ranges::count(status.standby(), status.partner()) > 0 ? 1 : 0);
   page.add(kStandby, {}, std::ranges::count(status.standby(), status.node()) > 0 ? 1 : 0);

@@ -111,7 +111,7 @@ Duration vote_slack(const QuorumConfiguration& configuration, const QuorumVotes&
 Duration shortest_lease(const QuorumConfiguration& configuration) {
   Duration outage = configuration.token + configuration.consensus;
   if (configuration.device) outage = std::max(outage, device_gives_up(*configuration.device));
-  // Up to a quarter of the lease, or one second, may have passed when the ring breaks (QuorumSource::busy_interval).
+  // Up to a quarter of the lease, or one second, may have passed when the ring breaks (QuorumSource::interval).
   return outage + kFormingMargin + std::min<Duration>(outage / 3, std::chrono::seconds(1));
 }
 

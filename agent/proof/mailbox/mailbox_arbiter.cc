@@ -22,9 +22,8 @@ Duration disk_deadline(const AgentConfig& config) {
 }
 
 MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts,
-                               std::function<void(const Event&)> step,
-                               std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine)
-    : step_(std::move(step)), mine_(std::move(mine)), pools_(config.pools.size()) {
+                               std::function<void(const Event&)> step)
+    : step_(std::move(step)), pools_(config.pools.size()) {
   const Duration deadline = disk_deadline(config);
   OwnershipDisksSettings settings{.devices = deciding_disks(config.pair),
                                   .of = {config.pair.pair, config.pair.node, config.pair.partner},
@@ -40,7 +39,7 @@ MailboxArbiter::MailboxArbiter(sd_event* loop, const AgentConfig& config, const 
       loop, settings,
       OwnershipDisks::Events{
           .outcome = [this](PoolIndex pool, const BallotOutcome& outcome) { step_(BallotDone{pool, outcome}); },
-          .seen = [this](PoolIndex pool) { seen(pool); }});
+          .seen = [this] { seen(); }});
 }
 
 void MailboxArbiter::run(const RunBallot& command) {
@@ -49,15 +48,11 @@ void MailboxArbiter::run(const RunBallot& command) {
   disks_->begin(command.pool, proposal);
 }
 
-void MailboxArbiter::seen(PoolIndex pool) {
+void MailboxArbiter::seen() {
   if (const std::uint64_t mailbox = mailbox_digest(disks_->areas()); mailbox != preconditions_.mailbox) {
     preconditions_.mailbox = mailbox;
     step_(preconditions_);
   }
-  if (pool == pools_) return;  // the node slot
-  const std::optional<ccm::OwnershipDecision>& mine = mine_(pool);
-  if (!mine) return;
-  if (const auto newest = disks_->newest_read(pool, *mine)) step_(OwnershipSeen{pool, *newest});
 }
 
 void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
@@ -68,9 +63,7 @@ void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, con
 }
 
 void MailboxArbiter::poll() {
-  const auto areas = disks_->areas();
-  const bool idle = !std::exchange(looked_, false);
-  if (idle || !std::ranges::all_of(areas, [](const auto& area) { return area.has_value(); })) disks_->look(0);
+  disks_->look(0);
   // Reread all slots, in case a faulty one was repaired. The slots of the partner's pools are otherwise seldom read.
   if (disks_->troubles().empty()) return;
   for (PoolIndex pool = 0; pool < pools_; ++pool) disks_->look(pool);

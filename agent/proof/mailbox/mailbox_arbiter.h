@@ -24,30 +24,22 @@ class MailboxArbiter {
     std::uint64_t run_id = 0;  // identifies this run of hapaird
     ccm::Key pair_key{};
   };
-  // `step` is called from the loop, and from within watchdog_changed() but no other member. `mine` is
-  // Engine::lease_decision.
-  MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts, std::function<void(const Event&)> step,
-                 std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine);
+  // `step` is called from the loop, and from within watchdog_changed() but no other member.
+  MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts, std::function<void(const Event&)> step);
 
   void run(const RunBallot& command);
-  void look(PoolIndex pool) {
-    looked_ = true;
-    disks_->look(pool);
-  }
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
   // Call about once a second. Reads the disks to learn their area IDs, and so that an idle node notices a failure.
   void poll();
   [[nodiscard]] std::vector<std::string> troubles() const { return disks_->troubles(); }
 
  private:
-  void seen(PoolIndex pool);
+  void seen();
 
   std::function<void(const Event&)> step_;
-  std::function<const std::optional<ccm::OwnershipDecision>&(PoolIndex)> mine_;
   ccm::SystemRandom random_;
   LeasePreconditions preconditions_;  // as last sent to the engine
   std::size_t pools_;
-  bool looked_ = false;  // since the last poll()
   std::unique_ptr<OwnershipDisks> disks_;
 };
 

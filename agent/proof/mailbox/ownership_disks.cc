@@ -18,7 +18,6 @@ OwnershipDisks::OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& set
                                                  .run_id = settings.run_id,
                                                  .wait_limit = settings.wait_limit,
                                                  .backoff = settings.backoff}),
-                      .look = OwnershipReader(n, own),
                       .outcome = std::nullopt});
   }
   for (std::size_t disk = 0; disk < n; ++disk) {
@@ -54,10 +53,6 @@ void OwnershipDisks::look(PoolIndex pool) {
   }
 }
 
-std::optional<CompleteRead> OwnershipDisks::newest_read(PoolIndex pool, const ccm::OwnershipDecision& mine) const {
-  return pools_.at(pool).look.newest(mine);
-}
-
 const ccm::OwnershipDecision& OwnershipDisks::decided(PoolIndex pool) const { return pools_.at(pool).ballot.decided(); }
 
 std::vector<std::optional<ccm::DiskAreaId>> OwnershipDisks::areas() const {
@@ -79,7 +74,6 @@ void OwnershipDisks::answered(std::size_t disk, const DiskAnswer& answer) {
   const PoolIndex pool = answer.job.pool;
   Pool& of = pools_.at(pool);
   const bool was_read = answer.error == 0 && answer.job.kind != DiskJob::Kind::write;
-  if (was_read) of.look.take(disk, answer.began, answer.observed);
   if (answer.job.kind == DiskJob::Kind::look) {
     of.looking.at(disk) = false;
   } else if (answer.error != 0) {
@@ -89,7 +83,7 @@ void OwnershipDisks::answered(std::size_t disk, const DiskAnswer& answer) {
   } else {
     carry_out(pool, of.ballot.read(disk, answer.job.round, answer.observed));
   }
-  if (was_read && events_.seen) events_.seen(pool);
+  if (was_read && events_.seen) events_.seen();
 }
 
 void OwnershipDisks::carry_out(PoolIndex pool, const BallotOutput& out) {

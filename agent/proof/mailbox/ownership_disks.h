@@ -1,5 +1,5 @@
-// Runs each pool's ballots and lease reads on the voting mailbox disks (agent/core/arbiter/ownership_ballot.h and
-// ownership_reader.h), with one thread per disk. The caller chooses the proposals and interprets the results.
+// Runs each pool's ballots on the voting mailbox disks (agent/core/arbiter/ownership_ballot.h),
+// with one thread per disk. The caller chooses the proposals and interprets the results.
 #pragma once
 
 #include <systemd/sd-event.h>
@@ -13,7 +13,6 @@
 
 #include "agent/base/os/event_source.h"
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_reader.h"
 #include "agent/core/model/model.h"
 #include "agent/proof/mailbox/ownership_disk.h"
 #include "ccm/base/time.h"
@@ -40,7 +39,7 @@ class OwnershipDisks {
   // Called from the loop, never from within a call to this object.
   struct Events {
     std::function<void(PoolIndex, const BallotOutcome&)> outcome;
-    std::function<void(PoolIndex)> seen;  // the pool's slots were read, so newest_read() may have changed
+    std::function<void()> seen;  // a disk was read, so areas() may have changed
   };
   OwnershipDisks(sd_event* loop, const OwnershipDisksSettings& settings, Events events);
   OwnershipDisks(const OwnershipDisks&) = delete;
@@ -52,8 +51,6 @@ class OwnershipDisks {
   [[nodiscard]] bool busy(PoolIndex pool) const;
   // Reads the pool's slots on each disk that has no such read pending.
   void look(PoolIndex pool);
-  // See OwnershipReader::newest().
-  [[nodiscard]] std::optional<CompleteRead> newest_read(PoolIndex pool, const ccm::OwnershipDecision& mine) const;
   [[nodiscard]] const ccm::OwnershipDecision& decided(PoolIndex pool) const;
   // For each disk, in order; see OwnershipDisk::area().
   [[nodiscard]] std::vector<std::optional<ccm::DiskAreaId>> areas() const;
@@ -63,7 +60,6 @@ class OwnershipDisks {
  private:
   struct Pool {
     OwnershipBallot ballot;
-    OwnershipReader look;
     std::array<bool, ccm::kMaxOwnershipDisks> looking{};  // a read is pending on that disk
     std::optional<BallotOutcome> outcome;                 // delivered in the loop's next iteration
   };

@@ -11,10 +11,10 @@
 #include <cstdio>
 #include <functional>
 #include <memory>
-#include <regex>
 #include <sstream>
 
 #include "agent/base/os/run_to_end.h"
+#include "agent/base/os/text.h"
 #include "agent/tools/drills/iscsi_reads.h"
 #include "agent/tools/drills/nfs_requests.h"
 #include "agent/tools/drills/smb_echoes.h"
@@ -169,12 +169,17 @@ std::expected<ProbeTarget, std::string> parse_probe(const std::string& text) {
   if (text.starts_with("iscsi://")) {
     target.kind = ProbeTarget::Kind::iscsi;
     target.port = "3260";
-    static const std::regex kParts("iscsi://([^/]+)/([a-z]+\\.[^/ ]+)/([0-9]{1,5})");
-    std::smatch parts;
-    if (!std::regex_match(text, parts, kParts)) return wrong(text);
-    target.path = parts[2];
-    target.lun = std::stoi(parts[3]);
-    return split_host(parts[1].str(), target) ? target : wrong(text);
+    // iscsi://HOST/TARGET/LUN
+    const std::size_t host_end = text.find('/', 8);
+    const std::size_t name_end = text.rfind('/');
+    const auto lun = parse_number<std::uint16_t>(std::string_view(text).substr(name_end + 1));
+    if (host_end >= name_end || !lun) return wrong(text);
+    target.path = text.substr(host_end + 1, name_end - host_end - 1);
+    target.lun = *lun;
+    const std::size_t dot = target.path.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+    const bool named = dot > 0 && dot < target.path.size() - 1 && target.path.find('.') == dot &&
+                       target.path.find_first_of("/ ") == std::string::npos;
+    return named && split_host(text.substr(8, host_end - 8), target) ? target : wrong(text);
   }
   if (text.starts_with("nfs://")) {
     target.kind = ProbeTarget::Kind::nfs;

@@ -59,8 +59,7 @@ void check_health(const PairView& view, std::vector<Point>& points) {
         add(points, kHealthy, false, sentence_of(finding));
     }
   }
-  if (seen.empty())
-    add(points, kHealthy, view.here.contains("health"), "this hapaird reports no health; run hapair restart");
+  if (seen.empty()) add(points, kHealthy, view.here.contains("health"), "this hapaird reports no health");
 }
 
 // If the partner is down, the failure of the command that asks it is only a symptom.

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "agent/core/model/moving.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/drills/json_fields.h"
 #include "agent/tools/drills/setting.h"
@@ -123,7 +124,7 @@ std::expected<void, std::string> send_pools_home(const cli::Common& common, cons
       const std::string state = text(pool, "state");
       if (text(pool, "home") != partner) continue;
       if (state == agent::PoolState::serving) served.push_back(text(pool, "name"));
-      comes |= is_one_of(state, {"requesting", "claiming", "fencing", "acquiring", "starting"});
+      comes |= agent::is_arriving(state);
     }
     if (!comes && served.empty()) return {};
     if (!comes) return ask_for_giveback(common, served);

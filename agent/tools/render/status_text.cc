@@ -83,7 +83,6 @@ std::string head(const StatusReply& status, const Style& style) {
   return out + "\n";
 }
 
-// Empty for a hapaird of the first release, which reports no build.
 std::string versions(const StatusReply& status, const Style& style) {
   if (status.build().empty()) return "";
   const std::string own = status.version() + "+" + status.build();

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 #include "agent/base/os/text.h"
-#include "agent/core/model/health_level.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
@@ -30,7 +29,7 @@ std::optional<WitnessRecord> read_agreement(const std::string& file) {
   const auto text = read_file(file, 3 * kNumberBytes);
   if (!text) return std::nullopt;
   if (text->empty()) return WitnessRecord{};
-  // Release 0.4.0 writes only the first two numbers.
+  // Up to 0.4.0, the witness is the second and last number. Later releases write 0 there.
   std::vector<std::uint64_t> numbers;
   for (const auto word : std::views::split(*text, ' ')) {
     const auto number = parse_number<std::uint64_t>(std::string_view(word.begin(), word.end()));
@@ -38,13 +37,12 @@ std::optional<WitnessRecord> read_agreement(const std::string& file) {
     numbers.push_back(*number);
   }
   if (numbers.size() < 2 || numbers.size() > 3 || numbers[0] > kHighestKeptEpoch) return std::nullopt;
-  return WitnessRecord{Epoch(numbers[0]), numbers[1], numbers.size() == 3 ? numbers[2] : 0};
+  return WitnessRecord{Epoch(numbers[0]), numbers.back()};
 }
 
 std::string agreement_text(const WitnessRecord& record) {
   if (record == WitnessRecord{}) return "";
-  const std::string text = std::to_string(record.harmless.value()) + " " + std::to_string(record.promised_on);
-  return record.witness == 0 ? text : text + " " + std::to_string(record.witness);
+  return std::to_string(record.harmless.value()) + " 0 " + std::to_string(record.witness);
 }
 
 ProcessSpec drbd_call(const DrbdConfig& drbd, const std::string& action) {
@@ -118,7 +116,7 @@ std::string DrbdResource::problem() const {
   if (!state_.exists) return config_.device() + " does not exist; hapair prepare creates it";
   const bool waits = hands_off_ && state_.standalone() && !state_.diskless();
   if (waits) return "hapaird connects it only after the maintenance";
-  return problem_.empty() && connecting_ && !state_.diskless() ? kCopiesConnecting : problem_;
+  return connecting() ? "DRBD is still connecting" : problem_;
 }
 
 // If the file cannot be written, the next hapaird waits for the partner's confirmation.

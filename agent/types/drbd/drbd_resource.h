@@ -44,6 +44,10 @@ class DrbdResource {
   [[nodiscard]] bool split_brain() const { return split_brain_; }
   // Why the disk is not attached or the link is not up; may be empty.
   [[nodiscard]] std::string problem() const;
+  // The link has not had time to come up yet.
+  [[nodiscard]] bool connecting() const {
+    return problem_.empty() && connecting_ && !state_.diskless() && !(hands_off_ && state_.standalone());
+  }
   [[nodiscard]] bool expects_call() const { return calls_.expected(); }
 
  private:

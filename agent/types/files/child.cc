@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -11,22 +10,19 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include "agent/base/os/spawn.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 
 namespace hapair::files {
 
 Child::Child(std::vector<std::string> words) : name_(words.front()), output_(::memfd_create("output", MFD_CLOEXEC)) {
-  std::vector<char*> argv(words.size() + 1);
-  std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_adddup2(&actions, output_.get(), stream);
-  start_error_ =
-      output_.valid() ? ::posix_spawnp(&pid_, argv.front(), &actions, nullptr, argv.data(), environ) : EMFILE;
-  ::posix_spawn_file_actions_destroy(&actions);
+  const auto started =
+      output_.valid()
+          ? agent::spawn({.argv = std::move(words), .out = output_.get(), .err = output_.get(), .search_path = true})
+          : std::unexpected(EMFILE);
+  pid_ = started.value_or(0);
+  start_error_ = started ? 0 : started.error();
 }
 
 bool Child::ends_within(std::chrono::milliseconds limit) const {

@@ -53,7 +53,6 @@ bool ServerNamespaces::exist() const {
 void ServerNamespaces::create(const std::string& owner, Changes& changes) const {
   const auto lock = lock_file(folder_ + ".start", std::chrono::seconds(30), "another server's start has not ended");
   changes.check(lock);
-  ::unlink((folder_ + ".lock").c_str());  // of an earlier release
   changes.check(agent::create_network_namespace(name_));
   changes.make_folder(folder_);
   ::chmod(folder_.c_str(), 0700);

@@ -101,19 +101,6 @@ std::string pool_text(Recipe recipe) {
                      in_json(recipe.pool.name), in_json(recipe.pool.home), comma_lines(recipe.resources));
 }
 
-bool is_same_recipe(const std::string& old_entry, const std::string& entry) {
-  nlohmann::json old = nlohmann::json::parse(old_entry);
-  for (nlohmann::json& resource : old.at("resources")) {
-    if (resource.at("type") != "ocf:heartbeat:Filesystem") continue;
-    resource["type"] = "ocf:hapair:filesystem";
-    nlohmann::json& parameters = resource["parameters"];
-    if (!parameters.is_object()) continue;
-    parameters.erase("force_unmount");
-    if (parameters.contains("options") && parameters["options"] == "dirsync") parameters.erase("options");
-  }
-  return old == nlohmann::json::parse(entry);
-}
-
 bool keep_identity(const PoolConfig& old, PlannedPool& pool) {
   const bool same_storage = has_planned_storage(old, pool);
   for (const ResourceConfig& resource : old.resources) {

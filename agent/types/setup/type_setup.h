@@ -87,8 +87,6 @@ Steps pending_cleanup(const agent::PoolList& pools);
 NewStorage new_storage(const PoolConfig& pool, const std::string& disk, std::uint64_t bytes);
 // The pool's entry in hapair.json.
 std::string pool_text(Recipe recipe);
-// Whether an earlier release would have written `old_entry` where this one writes `entry`. Both are JSON.
-bool is_same_recipe(const std::string& old_entry, const std::string& entry);
 // Clients must not take other storage for the old one. Returns false if the service gets a new identity for that
 // reason.
 bool keep_identity(const PoolConfig& old, PlannedPool& pool);

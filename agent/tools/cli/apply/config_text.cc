@@ -3,35 +3,33 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include "ccm/base/check.h"
-#include "ccm/config/plain_json.h"
+#include "ccm/config/json_tokens.h"
 
 namespace hapair::cli {
 namespace {
 
-bool starts_comment(std::string_view text, std::size_t at) { return text.at(at) == '/' || text.at(at) == '#'; }
-
-std::size_t skip_blanks(std::string_view text, std::size_t at) {
-  while (at < text.size() && (starts_comment(text, at) || std::string_view(" \t\r\n").contains(text[at])))
-    at = std::max(ccm::end_of_text(text, at), at + 1);
-  return at;
-}
+using ccm::next_token;
+using ccm::Token;
 
 // Skips the comments that end the current line. Returns `at` if anything else follows on that line.
 std::size_t skip_line_comments(std::string_view text, std::size_t at) {
-  std::size_t end = at;
-  while (end < text.size() && (starts_comment(text, end) || text[end] == ' ' || text[end] == '\t'))
-    end = std::max(ccm::end_of_text(text, end), end + 1);
-  return end < text.size() && (text[end] == '\n' || text[end] == '\r') ? end : at;
+  for (std::size_t end = at;;) {
+    const Token token = ccm::next_token_or_comment(text, end);
+    if (const std::size_t line_end = text.substr(end, token.begin - end).find_first_of("\r\n");
+        line_end != std::string_view::npos)
+      return end + line_end;
+    if (!token.is_comment()) return at;
+    end = token.end();
+  }
 }
 
 std::size_t skip_value(std::string_view text, std::size_t at) {
-  if (text.at(at) == '"') return ccm::end_of_text(text, at);
-  if (text[at] != '{' && text[at] != '[') return std::min(text.find_first_of(",]} \t\r\n/#", at), text.size());
   int depth = 0;
   do {
-    if (text.at(at) == '{' || text[at] == '[') ++depth;
-    if (text[at] == '}' || text[at] == ']') --depth;
-    at = std::max(ccm::end_of_text(text, at), at + 1);
+    const Token token = next_token(text, at);
+    HAPAIR_CHECK(!token.text.empty(), "the caller has validated the file");
+    depth += token.is_one_of("{[") ? 1 : token.is_one_of("}]") ? -1 : 0;
+    at = token.end();
   } while (depth > 0);
   return at;
 }
@@ -63,24 +61,23 @@ std::vector<ConfigText::Item> ConfigText::items_in(std::size_t container) const 
   const bool object = text_.at(container) == '{';
   if (!object && text_[container] != '[') return items;
   for (std::size_t at = skip_line_comments(text_, container + 1);; at = items.back().stop) {
-    Item item{.key = std::to_string(items.size()), .lead = at, .begin = skip_blanks(text_, at)};
+    Item item{.key = std::to_string(items.size()), .lead = at, .begin = next_token(text_, at).begin};
     if (text_.at(item.begin) == '}' || text_[item.begin] == ']') return items;
     item.value = item.begin;
     if (object) {
-      const std::size_t key_end = ccm::end_of_text(text_, item.begin);
-      item.key = nlohmann::json::parse(text_.substr(item.begin, key_end - item.begin)).get<std::string>();
-      item.value = skip_blanks(text_, skip_blanks(text_, key_end) + 1);
+      const Token key = next_token(text_, item.begin);
+      item.key = key.string_value().value_or("");
+      item.value = next_token(text_, next_token(text_, key.end()).end()).begin;
     }
     item.end = skip_value(text_, item.value);
-    if (const std::size_t next = skip_blanks(text_, item.end); text_.at(next) == ',') item.comma = next;
+    if (const Token next = next_token(text_, item.end); next.is_one_of(",")) item.comma = next.begin;
     item.stop = skip_line_comments(text_, item.comma ? *item.comma + 1 : item.end);
     items.push_back(std::move(item));
   }
 }
 
 std::optional<ConfigText::Item> ConfigText::find(const TextPath& path) const {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  Item item{.key = {}, .value = skip_blanks(text_, text_.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0)};
+  Item item{.key = {}, .value = next_token(text_, 0).begin};
   for (const std::string& key : path) {
     const std::vector<Item> items = items_in(item.value);
     const auto found = std::ranges::find(items, key, &Item::key);

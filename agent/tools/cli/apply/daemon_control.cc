@@ -1,16 +1,19 @@
 #include "agent/tools/cli/apply/daemon_control.h"
 
+#include <fmt/format.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <functional>
 #include <string_view>
 #include <tuple>
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
-#include "agent/core/messages/reload_again.h"
+#include "agent/core/model/moving.h"
 #include "agent/core/model/transitions.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/oldest_partner.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::cli {
@@ -23,10 +26,7 @@ constexpr Duration kBusyWait = std::chrono::seconds(4);
 constexpr int kBusyRetries = 4;
 
 bool no_pool_moves(const StatusReply& status) {
-  constexpr std::array<std::string_view, 7> kMoving{"requesting", "claiming", "fencing",  "acquiring",
-                                                    "starting",   "stopping", "releasing"};
-  return std::ranges::none_of(status.pools(),
-                              [&](const auto& pool) { return std::ranges::count(kMoving, pool.state()) > 0; });
+  return std::ranges::none_of(status.pools(), agent::is_moving, &control::v1::PoolStatus::state);
 }
 
 std::expected<StatusReply, Failure> wait_for_status(const Common& common, const std::string& what,
@@ -45,15 +45,13 @@ std::expected<ReloadOutcome, Failure> reload_once(const Common& common) {
   const auto reply = ask(common, request);
   if (!reply) return std::unexpected(reply.error());
   const control::v1::CommandReply& answer = reply->command();
-  constexpr std::string_view kUnderWay = "applying: ";
-  if (!answer.accepted() || !answer.reason().starts_with(kUnderWay))
-    return ReloadOutcome{answer.accepted(), answer.reason()};
+  if (!answer.under_way()) return ReloadOutcome{answer.accepted(), answer.reason(), false, answer.retry()};
   const auto outcome = wait_for_reload(common);
   if (!outcome) return std::unexpected(outcome.error());
-  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason().substr(kUnderWay.size())};
+  if (outcome->refused().empty()) return ReloadOutcome{true, "applied: " + answer.reason()};
   return ReloadOutcome{
       false, (outcome->partly_applied() ? "" : "the previous configuration is still active: ") + outcome->refused(),
-      outcome->partly_applied()};
+      outcome->partly_applied(), outcome->retry()};
 }
 
 }  // namespace
@@ -81,7 +79,7 @@ std::expected<void, Failure> wait_for_stored_standby(const Common& common) {
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common) {
   for (int retries = 0;; ++retries) {
     auto outcome = reload_once(common);
-    const bool busy = outcome && !outcome->accepted && outcome->reason.contains(agent::msg::kReloadAgain);
+    const bool busy = outcome && outcome->retry;
     if (!busy || retries == kBusyRetries) return outcome;
     ::sleep(1);  // the status does not show every cause
     std::ignore = wait_for_status(common, "no pool is moving", no_pool_moves, kBusyWait);
@@ -96,12 +94,18 @@ std::expected<void, Failure> systemctl(std::vector<std::string> words) {
       Failure{Exit::failed, "systemctl " + words[1] + " failed: " + agent::printable_line(ran.reason + ran.err)});
 }
 
-// Restarts one daemon at a time, so that the partner never misses both for long. A hapaird of the first release does
-// not handle SIGUSR2 and is killed by it, which also leaves its pools running.
+// Restarts one daemon at a time, so that the partner never misses both for long.
 std::expected<void, Failure> restart_daemons(const Common& common, bool await_partner) {
   if (!systemctl({"is-active", "--quiet", "hapaird.service"})) return systemctl({"try-restart", "ccmd.service"});
   const auto before = wait_for_status(common, "no pool is moving", no_pool_moves);
   if (!before) return std::unexpected(before.error());
+  for (const auto& [node, release] : {std::pair(before->node(), before->version()),
+                                      std::pair(before->partner(), before->partner_status().version())}) {
+    if (!release.empty() && ::strverscmp(release.c_str(), std::string(kOldestPartner).c_str()) < 0)
+      return std::unexpected(
+          Failure{Exit::failed, fmt::format("{} runs hapair {}. Upgrade both nodes to {} first; nothing was restarted",
+                                            node, agent::printable_line(release), kOldestPartner)});
+  }
   const bool paired = await_partner && before->partner_status().verdict() == heartbeat::Verdict::alive;
   const auto recovered = [&](const StatusReply& status) {
     return (status.ccm().running() || !before->ccm().running()) &&

@@ -17,6 +17,7 @@ struct ReloadOutcome {
   bool accepted = false;
   std::string reason;
   bool partly_applied = false;  // it was rejected, and could not be undone
+  bool retry = false;           // it was refused for a cause that ends without an operator
 };
 // Asks hapaird to reload, and waits for the outcome.
 std::expected<ReloadOutcome, Failure> request_reload(const Common& common);

@@ -8,7 +8,7 @@
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/core/model/transitions.h"
-#include "agent/health/file_watch.h"
+#include "agent/health/finding.h"
 #include "agent/health/hold_list.h"
 #include "agent/health/readiness/readiness_call.h"
 #include "agent/rules/change_rules.h"
@@ -95,7 +95,7 @@ void plan_key_changes(const agent::AgentConfig& active, const agent::AgentConfig
 
 bool uses_another_key(const control::v1::StatusReply& status) {
   return std::ranges::any_of(status.health().findings(), [&status](const auto& finding) {
-    return finding.node() == status.node() && finding.text().ends_with(agent::kKeyReplaced);
+    return finding.node() == status.node() && agent::has_code(finding, "key-replaced");
   });
 }
 

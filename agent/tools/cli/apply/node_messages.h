@@ -17,30 +17,28 @@ namespace hapair::cli {
 
 inline constexpr int kApplyProtocol = 1;
 
+// The numbers are sent to the partner.
 enum class ApplyStep : std::uint8_t {
-  identify,   // answers NodeIdentity
-  survey,     // answers NodeSurvey
-  plan,       // answers NodePlan, and changes nothing
-  prepare,    // as hapair prepare
-  verify,     // fails if a new or changed pool could not start
-  mailbox,    // initializes new mailbox disks
-  install,    // writes the files
-  activate,   // starts, reloads or restarts the daemons
-  hold,       // disables takeover
-  release,    // ends that hold
-  initramfs,  // rebuilds it
-  // The rest needs 0.4.0.
-  hold_partner,     // puts the partner, which misses this change, in standby
-  release_partner,  // ends that hold
-  rescan,           // answers the size of a pool's disks
-  grow,             // answers a list of sentences
-  collect,          // answers the files for a backup, as 0.4.0 reads them
-  check_fresh,      // fails if a backup may not be restored here
-  restore,          // writes the key and the other files of a backup
-  // The rest needs 0.5.0.
-  collect_files,  // answers CollectedFiles
-  plan_restore,   // answers RestorePlan, and changes nothing
-  has_shares,     // answers whether the file or hapaird still has the entries `text` of a pool
+  identify,          // answers NodeIdentity
+  survey,            // answers NodeSurvey
+  plan,              // answers NodePlan, and changes nothing
+  prepare,           // as hapair prepare
+  verify,            // fails if a new or changed pool could not start
+  mailbox,           // initializes new mailbox disks
+  install,           // writes the files
+  activate,          // starts, reloads or restarts the daemons
+  hold,              // disables takeover
+  release,           // ends that hold
+  initramfs,         // rebuilds it
+  hold_partner,      // puts the partner, which misses this change, in standby
+  release_partner,   // ends that hold
+  rescan,            // answers the size of a pool's disks
+  grow,              // answers a list of sentences
+  check_fresh = 16,  // fails if a backup may not be restored here
+  restore,           // writes the key and the other files of a backup
+  collect_files,     // answers CollectedFiles
+  plan_restore,      // answers RestorePlan, and changes nothing
+  has_shares,        // answers whether the file or hapaird still has the entries `text` of a pool
   // The rest needs 0.6.0.
   lasting_name,       // answers the lasting name of the disk `text`
   read_mailbox_mark,  // answers the mark that the other node has written to the disk `mailbox`

@@ -197,7 +197,6 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::read_mailbox_mark:
     case ApplyStep::rescan:
     case ApplyStep::grow:
-    case ApplyStep::collect:
     case ApplyStep::identify:
     case ApplyStep::survey:
     case ApplyStep::plan:
@@ -249,10 +248,7 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
   if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
   if (step == ApplyStep::read_mailbox_mark) return as_json(mark_on_mailbox(*staged.config(), delivery.mailbox));
-  if (step == ApplyStep::collect || step == ApplyStep::collect_files) {
-    const auto files = collect_files(*staged.config(), delivery.more_files);
-    return files && step == ApplyStep::collect ? nlohmann::json(files->contents) : as_json(files);
-  }
+  if (step == ApplyStep::collect_files) return as_json(collect_files(*staged.config(), delivery.more_files));
   const StepResult done = change_node(common, step, delivery, *staged.config());
   if (!done) return std::unexpected(staged.shown({done.error()}).front());
   return nlohmann::json();

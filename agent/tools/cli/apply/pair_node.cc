@@ -4,6 +4,7 @@
 #include "agent/base/os/printable.h"
 #include "agent/tools/cli/apply/node_steps.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/oldest_partner.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::cli {
@@ -50,10 +51,10 @@ std::expected<nlohmann::json, std::string> PairNode::call(ApplyStep step, const 
   if (reply.contains("answer")) return reply["answer"];
   if (reply.contains("error") && reply["error"].is_string()) return std::unexpected(reply["error"].get<std::string>());
   if (const std::string down = why_partner_is_down(common_); !down.empty()) return std::unexpected(down);
-  return std::unexpected(
-      fmt::format("no answer ({}). It needs hapair 0.3 or later, and must accept ssh as root "
-                  "without a password; see also --via",
-                  agent::printable_line(ran.reason + ran.err.substr(0, ran.err.find_last_not_of("\r\n") + 1))));
+  return std::unexpected(fmt::format(
+      "no answer ({}). It needs hapair {} or later, and must accept ssh as root "
+      "without a password; see also --via",
+      agent::printable_line(ran.reason + ran.err.substr(0, ran.err.find_last_not_of("\r\n") + 1)), kOldestPartner));
 }
 
 std::expected<NodeIdentity, std::string> PairNode::identify() const {
@@ -69,12 +70,7 @@ std::expected<NodePlan, std::string> PairNode::plan(const Delivery& delivery) co
 }
 
 std::expected<CollectedFiles, std::string> PairNode::collect(const Delivery& delivery) const {
-  auto files = read_answer(call(ApplyStep::collect_files, delivery), answer_from_json<CollectedFiles>);
-  if (files || !files.error().starts_with("unknown step")) return files;
-  auto secrets = read_answer(call(ApplyStep::collect, delivery), answer_from_json<Backup::Files>);
-  if (!secrets) return std::unexpected(secrets.error());
-  return CollectedFiles{
-      std::move(*secrets), {}, {{"scripts and keys", "that node runs hapair 0.4.0, which cannot save them"}}, {}, {}};
+  return read_answer(call(ApplyStep::collect_files, delivery), answer_from_json<CollectedFiles>);
 }
 
 std::expected<RestorePlan, std::string> PairNode::plan_restore(const Delivery& delivery) const {

@@ -56,7 +56,7 @@ Exit add_pool_to_pair(const Common& common, const PoolEditOptions& options) {
   // An interrupted run has added the same entry already.
   if (const std::string old = file.value(pool_path(pair->config, pool->name)); old.empty()) {
     file.append({"pools"}, entry);
-  } else if (!is_same_recipe(parse_config_text(old).dump(), entry)) {
+  } else if (parse_config_text(old) != parse_config_text(entry)) {
     return complain(common,
                     {Exit::failed, fmt::format("the pool {} exists with other settings. To change it, edit {} and "
                                                "run: hapair apply",

@@ -6,7 +6,9 @@
 #include <utility>
 #include "agent/core/model/copy_state.h"
 #include "agent/core/model/health_level.h"
+#include "agent/core/model/moving.h"
 #include "agent/core/model/transitions.h"
+#include "agent/health/finding.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
 
@@ -24,8 +26,7 @@ std::string awaited_in(const OptionalStatus& status, bool alone) {
   if (!status) return "hapaird to answer";
   if (!alone && !is_connected(status)) return "the nodes to connect";
   for (const auto& finding : status->health().findings()) {
-    if (finding.next_step().starts_with("wait") && (!alone || finding.check() != "partner"))
-      return "this to end: " + finding.text();
+    if (finding.passes() && (!alone || finding.check() != "partner")) return "this to end: " + finding.text();
   }
   return {};
 }
@@ -52,18 +53,13 @@ bool wait_until_connected(const Common& common, Duration limit) {
 }
 
 void wait_for_starts_and_stops(const Common& common, const std::function<void(const std::string&)>& waiting) {
-  const auto busy = [](const std::string& state) {
-    return state == agent::PoolState::requesting || state == agent::PoolState::acquiring ||
-           state == agent::PoolState::starting || state == agent::PoolState::stopping ||
-           state == agent::PoolState::releasing;
-  };
   const SystemClock clock;
   std::set<std::string> told;
   for (const Instant end = clock.now() + std::chrono::minutes(2); clock.now() < end; ::usleep(kSettlingPollUs)) {
     const OptionalStatus status = optional_status(common);
     if (!is_connected(status)) return;
-    const auto pool = std::ranges::find_if(status->pools(), [&busy](const control::v1::PoolStatus& each) {
-      return busy(each.state()) || busy(each.partner_state());
+    const auto pool = std::ranges::find_if(status->pools(), [](const control::v1::PoolStatus& each) {
+      return agent::is_moving(each.state()) || agent::is_moving(each.partner_state());
     });
     if (pool == status->pools().end()) return;
     if (told.insert(pool->name()).second) waiting("the start or stop of " + pool->name());
@@ -107,16 +103,8 @@ OptionalStatus wait_until_settled(const Common& common, bool alone,
 
 std::string obstacle_to_restart(const OptionalStatus& status) {
   if (!status) return {};
-  const auto is_stuck = [&status](const std::string& name) {
-    const auto pool = std::ranges::find(status->pools(), name, &control::v1::PoolStatus::name);
-    return pool != status->pools().end() &&
-           (pool->replication().writes_held() || pool->state() == agent::PoolState::failed ||
-            pool->partner_state() == agent::PoolState::failed);
-  };
   for (const auto& finding : status->health().findings()) {
-    if (finding.level() != agent::HealthLevel::critical || finding.planned()) continue;
-    if (finding.check() == "state-disk" || finding.check() == "stray" || is_stuck(finding.pool()))
-      return finding.text() + "; " + finding.next_step();
+    if (agent::prevented_by(finding).change) return finding.text() + "; " + finding.next_step();
   }
   return {};
 }

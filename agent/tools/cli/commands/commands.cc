@@ -25,8 +25,7 @@ Exit show_status(const Common& common, bool verbose) {
   if (common.json) {
     print_json(json_of(reply->status()));
   } else {
-    const bool summarized = !reply->status().health().nodes().empty();  // an older hapaird sends no summary
-    print((verbose || !summarized ? status_text : summary_text)(reply->status(), style_of_terminal()));
+    print((verbose ? status_text : summary_text)(reply->status(), style_of_terminal()));
   }
   return Exit::ok;
 }

@@ -6,8 +6,11 @@
 #include <array>
 #include <cstdint>
 
+#include "agent/core/model/inhibition.h"
 #include "agent/core/model/model.h"
+#include "agent/core/model/moving.h"
 #include "agent/core/model/transitions.h"
+#include "agent/health/finding.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 #include "heartbeat/verdict.h"
@@ -17,12 +20,6 @@ namespace {
 
 using control::v1::PoolStatus;
 using control::v1::StatusReply;
-
-bool is_moving(std::string_view state) {
-  constexpr std::array<std::string_view, 7> kMoving{"requesting", "claiming", "fencing",  "acquiring",
-                                                    "starting",   "stopping", "releasing"};
-  return std::ranges::count(kMoving, state) > 0;
-}
 
 bool is_idle(std::string_view state) {
   return state == agent::PoolState::unsettled || state == agent::PoolState::elsewhere;
@@ -44,10 +41,12 @@ std::string pool_summary(const StatusReply& status, const PoolStatus& pool) {
 std::string obstacle_on(const StatusReply& status, const PoolStatus& pool, const std::string& node) {
   const bool here = node == status.node();
   if (std::ranges::count(status.standby(), node) > 0) return node + " is in standby";
-  if (std::ranges::any_of(status.inhibitions(), [](const auto& each) { return each.what().ends_with("maintenance"); }))
+  if (std::ranges::any_of(status.inhibitions(), [](const auto& each) {
+        return each.what() == agent::Inhibited::maintenance || each.what() == agent::Inhibited::partner_maintenance;
+      }))
     return "a node is in maintenance";
   if (!here && !pool.has_partner_state()) return fmt::format("{} is {}", node, status.partner_status().verdict());
-  if (is_moving(here ? pool.state() : pool.partner_state())) return {};
+  if (agent::is_moving(here ? pool.state() : pool.partner_state())) return {};
   return (here ? pool.failed_here() : pool.failed_on_partner())
              ? fmt::format("it failed on {0}; see hapair why on {0}", node)
              : "";
@@ -87,15 +86,6 @@ Judgement judge_served(const StatusReply& status, const std::vector<std::string>
   return open ? std::nullopt : Judgement(all);
 }
 
-Judgement find_returned(const StatusReply& status, const std::vector<std::string>& pools) {
-  for (const std::string& name : pools) {
-    const PoolStatus* pool = pool_named(status, name);
-    if (pool != nullptr && !is_idle(pool->state()) && pool->state() != agent::PoolState::released)
-      return Outcome{false, name + " came back from " + status.partner() + "; see hapair events there"};
-  }
-  return std::nullopt;
-}
-
 Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   const PoolStatus* found = pool_named(status, pool);
   if (found == nullptr || !found->stopped()) return Outcome{false, pool + " was started or removed meanwhile"};
@@ -105,16 +95,12 @@ Judgement judge_stopped(const StatusReply& status, const std::string& pool) {
   const bool idle = is_idle(found->state()) || found->state() == agent::PoolState::fencing;
   if (!found->settings_stored() || !idle || found->checking_storage()) return std::nullopt;
   for (const auto& finding : status.health().findings()) {
-    const bool of_another_pool = std::ranges::any_of(status.pools(), [&](const PoolStatus& other) {
-      return &other != found && finding.text().starts_with(other.name() + " ");
-    });
-    if (finding.check() == "stray" && !of_another_pool)
+    if (finding.check() == "stray" && (finding.pool().empty() || finding.pool() == pool))
       return Outcome{false, "hapair has stopped " + pool + ", but " + finding.text()};
   }
   if (found->has_partner_state())
     return is_idle(found->partner_state()) ? Judgement({true, pool + " is stopped on both nodes"}) : std::nullopt;
-  // An older hapaird does not report whether the pool may run on the partner.
-  const bool certain = found->has_may_run_on_partner() && !found->may_run_on_partner();
+  const bool certain = !found->may_run_on_partner();
   if (const std::string& evidence = status.partner_status().life_evidence(); !certain && !evidence.empty())
     return Outcome{false, fmt::format("{} is stopped here, but {} {} and may be running it; repair the links", pool,
                                       status.partner(), evidence)};
@@ -135,7 +121,7 @@ Judgement judge_standby(const StatusReply& status, const std::string& node, bool
       return Outcome{false, pool.name() + " stays on " + node + ", because the nodes configure it differently"};
     for (const auto& finding : status.health().findings()) {
       if (on && server_of(status, pool) == node && finding.pool() == pool.name() && finding.check() == "pool" &&
-          finding.node() != node && finding.effect() == "blocks")
+          finding.node() != node && finding.effect() == agent::Effect::blocks)
         return Outcome{false, pool.name() + " stays on " + node + ", because " + finding.text()};
     }
     const bool left_alone = pool.maintenance() && (!on || server_of(status, pool) != node);
@@ -165,7 +151,7 @@ bool is_final(const StatusReply& status, const Outcome& outcome) {
 
 bool anything_moves(const StatusReply& status) {
   return std::ranges::any_of(status.pools(), [](const PoolStatus& pool) {
-    return is_moving(pool.state()) || is_moving(pool.partner_state()) ||
+    return agent::is_moving(pool.state()) || agent::is_moving(pool.partner_state()) ||
            std::ranges::any_of(pool.resources(), [](const auto& resource) {
              return resource.busy() == agent::ResourceAction::start || resource.busy() == agent::ResourceAction::stop;
            });

@@ -16,8 +16,6 @@ using Judgement = std::optional<Outcome>;
 // An empty `node` means that either node may serve the pools.
 Judgement judge_served(const control::v1::StatusReply& status, const std::vector<std::string>& pools,
                        const std::string& node);
-// A failure if one of the pools, which this node has handed over, is here again.
-Judgement find_returned(const control::v1::StatusReply& status, const std::vector<std::string>& pools);
 Judgement judge_stopped(const control::v1::StatusReply& status, const std::string& pool);
 Judgement judge_standby(const control::v1::StatusReply& status, const std::string& node, bool on);
 // Succeeds once the pool's directives are stored on disk.

@@ -5,18 +5,12 @@
 
 #include <cstdio>
 
-#include "agent/core/model/health_level.h"
 #include "agent/tools/cli/commands/progress_watch.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/record_text.h"
 
 namespace hapair::cli {
 namespace {
-
-bool is_too_early(const control::v1::CommandReply& answer) {
-  return !answer.accepted() &&
-         (answer.reason().contains(agent::kStillChecking) || answer.reason().contains(agent::kStillReadingSigns));
-}
 
 // Prints the events of the decision that `watch` has not seen.
 std::expected<void, Failure> read_events(const Common& common, std::uint64_t decision, DecisionWatch& watch) {
@@ -36,7 +30,7 @@ std::expected<void, Failure> read_events(const Common& common, std::uint64_t dec
 Exit run_command(const Common& common, const control::v1::Request& request, const Wait& wait) {
   constexpr int kTriesWhileChecking = 60;
   auto reply = ask(common, request);
-  for (int tries = 1; tries < kTriesWhileChecking && reply && is_too_early(reply->command()); ++tries) {
+  for (int tries = 1; tries < kTriesWhileChecking && reply && reply->command().retry(); ++tries) {
     ::sleep(1);
     reply = ask(common, request);
   }
@@ -83,9 +77,7 @@ Wait wait_for_move(DecisionWatch::Goal goal) {
     });
     if (!outcome || !outcome->succeeded || goal == DecisionWatch::Goal::served_here) return outcome;
     return poll_until(common, [&](const control::v1::StatusReply& status) {
-      // A hapaird of the first release reports neither health nor the pool's state on the partner.
-      return status.has_health() ? judge_served(status, watch.pools(), status.partner())
-                                 : find_returned(status, watch.pools()).value_or(*outcome);
+      return judge_served(status, watch.pools(), status.partner());
     });
   };
 }

@@ -26,12 +26,8 @@ struct OperationOptions {
 Exit run_operation(const Common& common, const std::string& action, const OperationOptions& options, const Wait& wait) {
   const auto seconds = options.hold.seconds();
   if (!seconds) return complain(common, seconds.error());
-  if (*seconds != 0 || !options.hold.reason.empty()) {
-    if (action.ends_with("-off")) return complain(common, {Exit::usage, "--reason and --for apply only to \"on\""});
-    // An older hapaird would ignore both, and keep the hold forever.
-    if (const OptionalStatus status = optional_status(common); status && status->health().nodes().empty())
-      return complain(common, {Exit::failed, "this hapaird is too old for --reason and --for; run: hapair restart"});
-  }
+  if ((*seconds != 0 || !options.hold.reason.empty()) && action.ends_with("-off"))
+    return complain(common, {Exit::usage, "--reason and --for apply only to \"on\""});
   control::v1::Request request;
   control::v1::OperationRequest& what = *request.mutable_operation();
   what.set_action(action);

@@ -27,7 +27,7 @@ class EngineFollows : public EngineContract {
     PublishedView view;
     view.node_state = NodeState::standby;
     view.pools.push_back({kPool, Epoch(3), Epoch(), owner, state, PoolRequest::none, released, false});
-    return step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)});
+    return step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)}));
   }
   EngineOutput durable() { return step(Durable{UINT64_MAX}); }
   [[nodiscard]] bool ordered() const { return engine_->pool_report(0).ordered; }
@@ -269,7 +269,7 @@ TEST_F(EngineFollows, what_it_released_once_it_releases_again) {
   view.node_state = NodeState::standby;
   view.pools.push_back(
       {kPool, Epoch(3), Epoch(), PoolOwner::reader, PoolState::requesting, PoolRequest::hand_over, false, false});
-  step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)});
+  step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)}));
   EXPECT_EQ(state(), PoolState::releasing);
 }
 
@@ -279,7 +279,7 @@ TEST_F(EngineFollows, no_agent_that_is_offline_or_has_not_spoken_is_taken_for_on
   view.node_state = NodeState::offline;
   view.pools.push_back(
       {kPool, Epoch(), Epoch(), PoolOwner::nobody, PoolState::probing, PoolRequest::none, false, false});
-  step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)});
+  step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)}));
   verdict(Verdict::agent_hung);
   order(OperatorCommand::Kind::promote);
   EXPECT_FALSE(last_.persist);
@@ -430,7 +430,7 @@ TEST_F(EngineTellsTheCluster, that_the_partner_is_down_only_while_no_cluster_can
     PublishedView view;
     view.pools.push_back(
         {kPool, Epoch(3), Epoch(), PoolOwner::publisher, PoolState::serving, PoolRequest::none, false, false});
-    step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0), boot_of(life)});
+    step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0), boot_of(life)}));
     durable();
     now_ += milliseconds(10);
     step(PartnerSeen{{now_, boot_of(++life), phase}});

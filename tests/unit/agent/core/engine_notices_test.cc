@@ -16,7 +16,8 @@ class Notices : public EngineContract {
   }
   // Over the disk, by a partner that has seen the agent of that life last.
   EngineOutput notice(const PublishedView& view, std::uint64_t saw_run_id = kOwnLife) {
-    return step(PartnerBlock{write_block(view, ++partner_serial_, kPartnerLife, 0, 0, saw_run_id), {}, kDisk, true});
+    return step(
+        with_extension({write_block(view, ++partner_serial_, kPartnerLife, 0, 0, saw_run_id), {}, kDisk, true}));
   }
   void cut() {
     settle();
@@ -93,8 +94,8 @@ TEST_F(Notices, ThatThePartnersWordsAreNotTakenIsPublished) {
 TEST_F(Notices, ThatThePartnersAgentIsSeenIsPublishedOnceALife) {
   settle();
   const auto published = [this](std::uint64_t life) {
-    return step(
-               PartnerBlock{write_block(partners(PoolState::serving, false), ++partner_serial_, life, 0, 0, 0), {}, {}})
+    return step(with_extension(
+                    {write_block(partners(PoolState::serving, false), ++partner_serial_, life, 0, 0, 0), {}, {}}))
         .publish;
   };
   EXPECT_FALSE(published(kPartnerLife)) << "known since it settled";
@@ -131,10 +132,11 @@ TEST_F(Notices, AreOverWithTheVerdict) {
 TEST_F(Notices, OneThatIsOlderThanAPageOfTheSameAgentIsNotTaken) {
   cut_and_hear();
   step(takeover());
-  step(PartnerBlock{write_block(partners(PoolState::released, true), partner_serial_ - 1, kPartnerLife, 0, 0, kOwnLife),
-                    {},
-                    kDisk,
-                    true});
+  step(with_extension(
+      {write_block(partners(PoolState::released, true), partner_serial_ - 1, kPartnerLife, 0, 0, kOwnLife),
+       {},
+       kDisk,
+       true}));
   EXPECT_EQ(state(), PoolState::requesting) << "a lower serial of the same life";
 }
 

@@ -170,7 +170,7 @@ class EngineSeesMaintenance : public EngineObeys {
     view.maintenance_left_s = left_s;
     view.pools.push_back(
         {kPool, Epoch(3), Epoch(), PoolOwner::publisher, PoolState::serving, PoolRequest::none, false, false, false});
-    return step(PartnerBlock{write_block(view, ++partner_serial_, 9, 0, 0, 0)});
+    return step(with_extension({write_block(view, ++partner_serial_, 9, 0, 0, 0)}));
   }
   Duration left() { return inhibitions().at(0).left.value_or(Duration::max()); }
 };
@@ -193,7 +193,7 @@ TEST_F(EngineSeesMaintenance, of_a_partner_whose_record_cannot_be_read_go_on) {
   partner_in_maintenance(7200);
   PublishedView view;
   view.node_state = NodeState::offline;
-  step(PartnerBlock{write_block(view, ++partner_serial_, 9, 0, 0, 0)});
+  step(with_extension({write_block(view, ++partner_serial_, 9, 0, 0, 0)}));
   EXPECT_EQ(inhibitions().size(), 1U);
   partner_serves(3);
   EXPECT_TRUE(inhibitions().empty());
@@ -243,7 +243,7 @@ TEST_F(EngineObeys, writes_no_record_in_place_of_one_that_cannot_be_read) {
   verdict(Verdict::alive);
   PublishedView view;
   view.node_state = NodeState::maintenance;
-  EXPECT_FALSE(step(PartnerBlock{write_block(view, 1, 9, 0, 0, 0)}).persist);
+  EXPECT_FALSE(step(with_extension({write_block(view, 1, 9, 0, 0, 0)})).persist);
   EXPECT_FALSE(step(Tick{}).persist);
 }
 

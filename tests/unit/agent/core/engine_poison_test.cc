@@ -55,23 +55,6 @@ TEST_F(APoisonedEngine, AnswersWhenEverythingIsStoppedAndTheRecordOnDiskHoldsNot
   EXPECT_EQ(answer(written)->order, kOrder);
 }
 
-// Whoever takes a pool on this answer serves it without a lease that this node was told of.
-TEST_F(APoisonedEngine, AnswersWhenItCouldWaitForNoLeaseAnyMore) {
-  PoolDurable record;
-  record.pool = kPool;
-  record.epoch = record.armed = Epoch(4);
-  record.owner = kPartner;
-  record.lease_over = std::chrono::seconds(10);
-  record.mailbox = 1;
-  step(Started{DurableState{.boot_id = boot_, .pools = {record}}, std::nullopt, boot_});
-  probed(ActionOutcome::not_running);
-  const EngineOutput poisoned = poison();
-  ASSERT_TRUE(poisoned.persist);
-  EXPECT_EQ(poisoned.persist->state.pools[0].armed, Epoch());
-  EXPECT_FALSE(answer(poisoned));
-  EXPECT_TRUE(answer(durable(poisoned)));
-}
-
 TEST_F(APoisonedEngine, DoesNotAnswerWhileAResourceRuns) {
   serve();
   EXPECT_FALSE(answer(durable(poison())));
@@ -196,7 +179,7 @@ TEST_F(APoisonedEngine, StartsNothingOfWhatItWasAboutToTake) {
   PublishedView view;
   view.pools.push_back(
       {kPool, Epoch(3), Epoch(), PoolOwner::publisher, PoolState::released, PoolRequest::none, true, false});
-  const EngineOutput takes = step(PartnerBlock{write_block(view, ++partner_serial_, 9, 0, 0, 0), {}, {}});
+  const EngineOutput takes = step(with_extension({write_block(view, ++partner_serial_, 9, 0, 0, 0), {}, {}}));
   ASSERT_EQ(state(), PoolState::acquiring);
   poison();
   EXPECT_EQ(state(), PoolState::unsettled);
@@ -234,7 +217,7 @@ TEST_F(APoisonedEngine, StaysBelowWhatThePartnerClaimsAfterItsAnswer) {
   const Epoch above = claim.next().next();
   view.pools.push_back(
       {kPool, Epoch(3), above, PoolOwner::reader, PoolState::claiming, PoolRequest::none, false, false});
-  step(PartnerBlock{write_block(view, ++partner_serial_, 9, 0, 0, 0), {}, {}});
+  step(with_extension({write_block(view, ++partner_serial_, 9, 0, 0, 0), {}, {}}));
   ASSERT_EQ(state(), PoolState::fencing);
   const EngineOutput takes = step(FenceDone{
       FenceReport{.result = FenceResult::confirmed, .device = "rails", .reason = "", .took = {}, .by_partner = true}});

@@ -32,54 +32,6 @@ TEST(QuorumLease, a_vigil_lasts_the_slack_twice_and_the_lease_with_the_drift_of_
   EXPECT_EQ(quorum_wait(kSlack, kLeaseOver, milliseconds(2000)), milliseconds(10'100 + 3030));
 }
 
-class QuorumPermit : public ::testing::Test {
- protected:
-  QuorumPermit() {
-    durable_.pool = kPool;
-    durable_.owner = kPartner;
-    durable_.epoch = durable_.armed = Epoch(3);
-    durable_.claim = Epoch(5);
-    durable_.lease_over = kLeaseOver;
-    durable_.mailbox = kDigest;
-    vigil_.since = Instant(seconds(50));
-    vigil_.slack = kSlack;
-    vigil_.newest = vigil_.since + quorum_wait(kSlack, kLeaseOver, kLeaseOver);
-  }
-  std::optional<TakeoverPermit> permit() { return TakeoverPermit::from_quorum(durable_, kPartner, vigil_); }
-  PoolDurable durable_;
-  QuorumWait vigil_;
-};
-
-TEST_F(QuorumPermit, is_made_by_an_unbroken_vigil_over_an_owner_that_this_node_is_armed_against) {
-  ASSERT_TRUE(permit());
-  EXPECT_EQ(permit()->kind(), PermitKind::expired);
-  EXPECT_EQ(permit()->epoch(), Epoch(5));
-}
-TEST_F(QuorumPermit, is_not_made_a_moment_too_early) {
-  vigil_.newest -= Duration(1);
-  EXPECT_FALSE(permit());
-}
-TEST_F(QuorumPermit, is_not_made_without_a_claim) {
-  durable_.claim = Epoch();
-  EXPECT_FALSE(permit());
-}
-TEST_F(QuorumPermit, is_not_made_where_this_node_is_armed_against_nobody_or_another_epoch) {
-  durable_.armed = Epoch();
-  EXPECT_FALSE(permit());
-  durable_.armed = Epoch(2);
-  EXPECT_FALSE(permit());
-}
-TEST_F(QuorumPermit, is_not_made_of_a_lease_on_mailbox_disks_nor_the_other_way_round) {
-  durable_.mailbox = mailbox_digest({ccm::DiskAreaId{7}});
-  EXPECT_FALSE(permit());
-  ccm::OwnershipDecision decided;
-  decided.value.epoch = Epoch(5);
-  const Instant later = vigil_.since + seconds(100);
-  EXPECT_TRUE(TakeoverPermit::from_expiry(durable_, kPartner, decided, vigil_.since, later));
-  durable_.mailbox = kDigest;
-  EXPECT_FALSE(TakeoverPermit::from_expiry(durable_, kPartner, decided, vigil_.since, later));
-}
-
 // A node beside an owner that serves under a lease, each with a watchdog and a Corosync.
 class QuorumEngine : public EngineContract {
  protected:
@@ -109,11 +61,11 @@ class QuorumEngine : public EngineContract {
     view.mailbox = kDigest;
     view.pools.push_back(
         {kPool, Epoch(3), Epoch(), PoolOwner::publisher, PoolState::serving, PoolRequest::none, false, false});
-    view.pools[0].leased = leased;
+    view.lease = {.offered = leased, .bound = leased, .fed = kLeaseOver};
     return view;
   }
   EngineOutput partner_says(const PublishedView& view, std::uint64_t saw_serial = 0) {
-    return step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, saw_serial, 5)});
+    return step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, saw_serial, 5)}, view));
   }
   EngineOutput look(QuorumCheck look) {
     look.began = now_;
@@ -267,7 +219,7 @@ class QuorumOwner : public QuorumEngine {
     PublishedView view = partners_view(false);
     view.pools[0].owner = PoolOwner::reader;
     view.pools[0].state = PoolState::elsewhere;
-    view.pools[0].armed = armed;
+    view.lease.armed = armed;
     return view;
   }
   DurableState mine(bool leased) {
@@ -278,9 +230,7 @@ class QuorumOwner : public QuorumEngine {
     pool.owner = kSelf;
     pool.epoch = Epoch(3);
     pool.held = true;
-    pool.leased = leased;
-    pool.lease_over = seconds(30);
-    pool.mailbox = kDigest;
+    if (leased) state.pair.bound = {seconds(10), seconds(7), kDigest};
     state.pools.push_back(pool);
     return state;
   }
@@ -302,6 +252,24 @@ TEST_F(QuorumOwner, renews_a_lease_that_holds_up_to_so_long_after_the_look_began
   const Instant began = now_;
   look(kBoth);
   EXPECT_EQ(lease_over(), began + seconds(4));
+}
+
+TEST_F(QuorumOwner, StopsAPoolThatAnEarlierReleaseHasLeasedAndKeepsItsDeadlineMeanwhile) {
+  DurableState state = mine(false);
+  state.pools[0].leased = true;
+  const Instant deadline = now_ + seconds(5);
+  const auto fed_until = [](const EngineOutput& output) {
+    const auto command = std::ranges::find_if(
+        output.commands, [](const Command& each) { return std::holds_alternative<FeedUntil>(each); });
+    return command == output.commands.end() ? std::nullopt : std::optional(std::get<FeedUntil>(*command));
+  };
+  step(Started{state, std::nullopt, boot_});
+  EXPECT_EQ(fed_until(ground(deadline)).value().until, deadline);
+  EXPECT_FALSE(fed_until(probed(ActionOutcome::succeeded)));
+  ASSERT_EQ(this->state(), PoolState::stopping);
+  const EngineOutput stopped = step(ActionDone{{0, 0}, ResourceAction::stop, {ActionOutcome::succeeded, 0, "", {}}});
+  EXPECT_FALSE(fed_until(stopped).value().until);
+  EXPECT_FALSE(stopped.persist.value().state.pools[0].leased);
 }
 
 TEST_F(QuorumOwner, renews_nothing_by_a_look_without_quorum) {
@@ -333,38 +301,6 @@ TEST_F(QuorumOwner, has_none_of_an_earlier_life_whose_watchdog_is_fed_without_an
   const auto before = lease_over();
   look(kBoth);
   EXPECT_EQ(lease_over(), before);
-}
-
-TEST_F(QuorumOwner, has_no_lease_of_an_earlier_life_for_what_it_finds_stopped) {
-  step(Started{mine(true), std::nullopt, boot_});
-  ground(now_ + seconds(7));  // another pool's lease goes on
-  verdict(Verdict::alive);
-  partner_says(bystander(true));
-  look(kBoth);  // before it is known what runs
-  probed(ActionOutcome::not_running);
-  ASSERT_EQ(state(), PoolState::probing);
-  now_ += milliseconds(100);
-  look(kBoth);
-  probed(ActionOutcome::not_running);
-  EXPECT_EQ(state(), PoolState::probing);
-}
-
-TEST_F(QuorumOwner, stopped_for_its_lease_starts_nothing_by_quorum_and_everything_by_the_partners_word) {
-  serves(true, now_ + seconds(5));
-  now_ += seconds(3);
-  step(Tick{});
-  ASSERT_EQ(state(), PoolState::stopping);
-  write(step(ActionDone{{0, 0}, ResourceAction::stop, {ActionOutcome::succeeded, 0, "", Duration{}}}));
-  ASSERT_EQ(state(), PoolState::probing);
-  probed(ActionOutcome::not_running);
-  ground(now_ + seconds(20));
-  look(kBoth);
-  now_ += milliseconds(100);
-  look(kBoth);
-  EXPECT_EQ(state(), PoolState::probing);
-  write(partner_says(bystander(false), 1000));
-  probed(ActionOutcome::not_running);
-  EXPECT_EQ(state(), PoolState::starting);
 }
 
 }  // namespace

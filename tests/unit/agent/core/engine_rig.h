@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "agent/core/engine.h"
+#include "tests/unit/agent/core/partner_block.h"
 
 namespace hapair::agent {
 
@@ -40,7 +41,11 @@ class EngineContract : public ::testing::Test {
     boot_.bytes[0] = 1;
   }
 
-  EngineOutput step(const Event& event) { return engine_->step(now_, event); }
+  EngineOutput step(const Event& event) {
+    EngineOutput output = engine_->step(now_, event);
+    EXPECT_EQ(engine_->broken_invariant(), std::nullopt);
+    return output;
+  }
   EngineOutput verdict(Verdict verdict) {
     heartbeat::Assessment assessment;
     assessment.verdict = verdict;
@@ -57,7 +62,7 @@ class EngineContract : public ::testing::Test {
     view.fence_timing = fence_timing(engine_->config().policy);
     view.pools.push_back(
         {kPool, Epoch(epoch), Epoch(), PoolOwner::publisher, PoolState::serving, PoolRequest::none, false, false});
-    return step(PartnerBlock{write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)});
+    return step(with_extension({write_block(view, ++partner_serial_, 9, partner_config_hash_, 0, 0)}));
   }
   // Up to: nothing runs here, the partner serves it at epoch 3, and this node has written that down.
   void settle() {

@@ -252,7 +252,7 @@ class EngineSeesReboot : public EngineContract {
     PublishedView view;
     view.pools.push_back(
         {kPool, Epoch(owner == PoolOwner::nobody ? 0 : 3), Epoch(), owner, state, request, false, false});
-    return step(PartnerBlock{write_block(view, ++partner_serial_, 10U + number, 0, 0, 0), life(number)});
+    return step(with_extension({write_block(view, ++partner_serial_, 10U + number, 0, 0, 0), life(number)}));
   }
   void settle_with_boot() {
     step(Started{std::nullopt, std::nullopt, boot_});

@@ -35,20 +35,17 @@ TEST(TheTieBreak, KeepsTheGapOfConfiguredDelaysUnlessTheyAreEqual) {
   EXPECT_EQ(split_delay({delayed, delayed, false, true, false}), seconds(21));
 }
 
-TEST(FenceTiming, UsesOnlyBytesThatTheFirstReleaseIgnores) {
+TEST(FenceTiming, HasFixedBytes) {
   PublishedView view;
   view.pools.push_back({.name = kPool, .epoch = {}, .claim = {}});
-  auto released = write_block(view, 1, 1, 0, 0, 0);
-  released.flags = 0;
-  EXPECT_FALSE(read_block(released, {kPool}).value().fence_timing);
+  const auto released = write_block(view, 1, 1, 0, 0, 0);
   view.fence_timing = {milliseconds(4000), milliseconds(20'000)};
   const auto current = write_block(view, 1, 1, 0, 0, 0);
   auto expected = std::bit_cast<std::array<std::uint8_t, sizeof released>>(released);
-  expected[27] = 64;
   std::ranges::copy(std::array<std::uint8_t, 2>{0xa0, 0x0f}, &expected[120]);
   std::ranges::copy(std::array<std::uint8_t, 2>{0x20, 0x4e}, &expected[184]);
   EXPECT_EQ(std::bit_cast<decltype(expected)>(current), expected);
-  EXPECT_EQ(read_block(current, {kPool}).value().fence_timing, view.fence_timing);
+  EXPECT_EQ(read_block(current, {kPool}, write_extension(view)).value().fence_timing, view.fence_timing);
 }
 
 TEST(TheFenceCoordinator, BacksOffUpToAMinuteAndCountsAnOutageOnce) {

@@ -1,9 +1,8 @@
 // Adds the pool and its leases, with the arbiter `Source`.
 #pragma once
 
+#include "agent/core/lease/mailbox_source.h"
 #include "agent/core/lease/quorum_source.h"
-#include "agent/core/mailbox/mailbox_source.h"
-#include "agent/core/older/lease_manager.h"
 #include "tests/unit/agent/core/partner_rig.h"
 
 namespace hapair::agent {
@@ -15,7 +14,7 @@ class LeaseRig : public PartnerRig {
 
   LeaseRig() {
     theirs_.mailbox = kQuorum ? quorum_digest("cluster") : 1;
-    leases_.on_lease_preconditions(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
+    basis_.update(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
     verdict(Verdict::alive);
   }
 
@@ -38,7 +37,6 @@ class LeaseRig : public PartnerRig {
     probe(ActionOutcome::succeeded);
   }
   void serve_there() {
-    theirs_.pools[0].leased = true;
     theirs_.lease_over = seconds(10);
     publish();
     ownership_.follow(0, PoolState::elsewhere);
@@ -69,12 +67,11 @@ class LeaseRig : public PartnerRig {
   Publisher& publisher_ = state_.publisher;
   Pools& pools_ = state_.pools;
   LeaseBasis basis_{config_, out_, store_, true};
-  PartnerLeases partner_leases_{config_, store_, poison_, partner_, pools_, basis_};
-  WitnessBallots witness_{state_, basis_, partner_leases_};
+  PartnerLeases partner_leases_{store_, partner_, basis_};
+  WitnessBallots witness_{state_, partner_leases_};
   NodeLease node_lease_{state_, basis_, store_, partner_, publisher_};
   NodeSlot node_slot_{state_, out_, basis_, node_lease_, partner_leases_};
   Source source_ = make_source();
-  LeaseManager leases_{state_, out_, store_, basis_, partner_leases_, source_};
 };
 
 }  // namespace hapair::agent

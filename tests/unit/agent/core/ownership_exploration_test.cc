@@ -1,6 +1,5 @@
 // Explores every order of what can happen to two nodes that decide a pool's ownership, up to a number of proposals and
-// faults. In each state: no instance has two decisions, epochs rise, and whoever looks at a majority of the disks sees
-// what is decided.
+// faults. In each state: no instance has two decisions, and epochs rise.
 //
 // Time is left out: a deadline is a fault that may come at any moment. A request's end is told when it is done: to hear
 // of it later changes what only that node knows.
@@ -79,7 +78,6 @@ class Exploration {
     if (!seen_.insert(std::hash<std::string>{}(words_of(state))).second) return;
     trace_.push_back({state.from, what});
     state.from = trace_.size() - 1;
-    state.world.look_around();
     if (!state.world.broken_rule().empty()) {
       broken_ = state.world.broken_rule() + "; after:" + steps_to(state.from);
       return;
@@ -209,8 +207,7 @@ TEST(OwnershipExploration, AClaimWhileThePartnerIsFoundedOnThreeDisksOfWhichOneF
   explore(world, {.claims = {1, 1}, .forgets = 1, .quiet = true}, 2);
 }
 
-// What is too much to explore whole: any number of faults, in orders that a seed draws, and looks whose reads are
-// apart.
+// What is too much to explore whole: any number of faults, in orders that a seed draws.
 class Walk {
  public:
   Walk(std::size_t disks, std::uint32_t seed) : world_(disks), generator_(seed), disks_(disks) {}
@@ -254,43 +251,18 @@ class Walk {
         world_.finish(n, disk);
         break;
     }
-    look(draw(static_cast<unsigned>(disks_)));
   }
 
-  [[nodiscard]] std::string broken() const { return broken_.empty() ? world_.broken_rule() : broken_; }
+  [[nodiscard]] std::string broken() const { return world_.broken_rule(); }
   [[nodiscard]] const World& world() const { return world_; }
 
  private:
   unsigned draw(unsigned below) { return static_cast<unsigned>(generator_() % below); }
 
-  // The upper node looks, a disk now and then, against what was decided before its look began.
-  void look(std::size_t disk) {
-    ++now_;
-    const Instant now = instant_of_ns(now_);
-    newest_at_.push_back(world_.newest());
-    if (draw(3) != 0) return;
-    look_.take(disk, now, world_.sight(1, disk));
-    const std::uint64_t mine = [&] {
-      for (std::uint64_t i = world_.newest(); i > 0; --i) {
-        if (world_.value(i).owner == ccm::PairSide::upper) return i;
-      }
-      return std::uint64_t{0};
-    }();
-    const auto seen = look_.newest({mine, world_.value(mine)});
-    if (!seen) return;
-    const std::uint64_t newest = newest_at_.at(static_cast<std::size_t>(ns_of(seen->began) - 1));
-    const bool claimed = newest > mine && world_.value(newest).owner == ccm::PairSide::lower;
-    if (claimed && renews_lease(seen->shows)) broken_ = "a complete look does not show an earlier decision";
-  }
-
   World world_;
   std::mt19937 generator_;
   std::size_t disks_;
-  OwnershipReader look_{disks_, ccm::PairSide::upper};
-  std::int64_t now_ = 0;
-  std::vector<std::uint64_t> newest_at_;
   bool forgotten_ = false;
-  std::string broken_;
 };
 
 void walk(std::size_t disks) {

@@ -230,32 +230,6 @@ void World::learn(std::size_t n) {
   }
 }
 
-// `n` looks at those disks; it does not remember what it saw before.
-void World::look(std::size_t n, unsigned disks) {
-  OwnershipReader look(disks_, side_of(n));
-  for (std::size_t disk = 0; disk < disks_; ++disk) {
-    if ((disks >> disk & 1U) != 0) look.take(disk, kNow, sight(n, disk));
-  }
-  const bool partners = decided_.at(newest_).owner != side_of(n);
-  const std::uint64_t mine = partners ? newest_ - 1 : newest_;
-  const auto seen = look.newest({mine, decided_.at(mine)});
-  if (!seen) return;
-  if (partners && seen->shows != ClaimObservation::voted && seen->shows != ClaimObservation::decided) {
-    broken_ = "a complete look at disks " + std::to_string(disks) + " does not show the decision of instance " +
-              std::to_string(newest_) + " for the partner, but " + std::string(text_of(seen->shows));
-  }
-  if (!partners && seen->shows == ClaimObservation::forgotten) {
-    broken_ = "a complete look at disks " + std::to_string(disks) + " does not show what this node owns";
-  }
-}
-
-void World::look_around() {
-  if (newest_ == 0) return;
-  for (const std::size_t n : {std::size_t{0}, std::size_t{1}}) {
-    for (unsigned disks = 1; disks < 1U << disks_; ++disks) look(n, disks);
-  }
-}
-
 void World::settle() {
   bool moved = true;
   while (moved && broken_.empty()) {

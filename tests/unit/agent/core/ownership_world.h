@@ -8,7 +8,6 @@
 #include <string>
 
 #include "agent/core/arbiter/ownership_ballot.h"
-#include "agent/core/arbiter/ownership_reader.h"
 
 namespace hapair::agent {
 
@@ -58,8 +57,6 @@ class World {
   }
   [[nodiscard]] DiskObservation sight(std::size_t n, std::size_t disk) const;
   [[nodiscard]] std::string words() const;
-  // Complete looks at the disks as they are now show what is decided now.
-  void look_around();
 
  private:
   struct Pending {
@@ -78,7 +75,6 @@ class World {
 
   void apply(std::size_t n, BallotOutput out);
   void learn(std::size_t n);
-  void look(std::size_t n, unsigned disks);
   void put_disk(std::size_t disk, std::string& out) const;
 
   std::size_t disks_;

@@ -3,6 +3,7 @@
 
 #include "agent/core/partner/partner_tracker.h"
 #include "tests/unit/agent/core/node_rig.h"
+#include "tests/unit/agent/core/partner_block.h"
 
 namespace hapair::agent {
 
@@ -22,7 +23,8 @@ class PartnerRig : public NodeRig {
   }
   // The partner publishes theirs_, having seen this node's publication `saw`.
   PartnerStatus::News publish(std::uint64_t saw = 0) {
-    return partner_.on_block(now_, {write_block(theirs_, ++serial_, 9, 0, saw, config_.run_id), boot(7)});
+    return partner_.on_block(
+        now_, with_extension({write_block(theirs_, ++serial_, 9, 0, saw, config_.run_id), boot(7)}, theirs_));
   }
   void prove(ProofSource source) { partner_.prove_down({source, ProofScope::node, now_}, now_); }
   void sight(std::uint8_t boot_number, ccm::BootPhase phase) {

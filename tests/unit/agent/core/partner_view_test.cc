@@ -11,6 +11,10 @@ namespace {
 
 const std::vector<PoolName> kPools = {*PoolName::parse("pool-a"), *PoolName::parse("pool-b")};
 
+std::optional<PartnerView> parsed(const ccm::AgentBlockLayout& block, const std::vector<PoolName>& pools) {
+  return read_block(block, pools, write_extension({}));
+}
+
 PublishedView sample() {
   PublishedView view;
   view.node_state = NodeState::serving_both;
@@ -30,24 +34,14 @@ TEST(PartnerView, has_a_copy_in_the_upper_bits_of_owner_and_request) {
   EXPECT_EQ(block.flags & 4, 4);
   EXPECT_EQ(block.pools[0].owner, 0x35);
   EXPECT_EQ(block.pools[0].request, 0x19);
-  EXPECT_EQ(read_block(block, kPools).value().pools[0].copy, view.pools[0].copy);
-  EXPECT_EQ(read_block(block, kPools).value().pools[0].owner, PoolOwner::publisher);
+  EXPECT_EQ(parsed(block, kPools).value().pools[0].copy, view.pools[0].copy);
+  EXPECT_EQ(parsed(block, kPools).value().pools[0].owner, PoolOwner::publisher);
   block.flags ^= 4;
-  EXPECT_FALSE(read_block(block, kPools));
-}
-
-TEST(PartnerView, KeepsTheWitnessPromiseApartFromTheFaults) {
-  PublishedView view = sample();
-  view.bound_by_witness = true;
-  view.faults = {.node = NodeFaults::kWatchdog, .unready = 1};
-  const ccm::AgentBlockLayout block = write_block(view, 5, 11, 13, 17, 19);
-  EXPECT_EQ(node_word(block, NodeField::faults), 0x18080U);
-  EXPECT_TRUE(read_block(block, kPools).value().bound_by_witness);
-  EXPECT_EQ(read_block(block, kPools).value().faults, NodeFaults::kWatchdog);
+  EXPECT_FALSE(parsed(block, kPools));
 }
 
 TEST(PartnerView, is_read_as_it_was_written) {
-  const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), kPools);
+  const auto view = parsed(write_block(sample(), 5, 11, 13, 17, 19), kPools);
   ASSERT_TRUE(view);
   EXPECT_EQ(view->serial, 5U);
   EXPECT_EQ(view->run_id, 11U);
@@ -70,29 +64,27 @@ TEST(PartnerView, is_read_as_it_was_written) {
 }
 
 TEST(PartnerView, finds_the_pools_by_name_whatever_their_order_is_there) {
-  const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), {kPools[1], kPools[0]});
+  const auto view = parsed(write_block(sample(), 5, 11, 13, 17, 19), {kPools[1], kPools[0]});
   ASSERT_TRUE(view);
   EXPECT_EQ(view->pools[0].owner, PoolOwner::reader);
   EXPECT_EQ(view->pools[1].owner, PoolOwner::publisher);
 }
 
 TEST(PartnerView, takes_a_pool_that_the_partner_does_not_list_for_one_that_may_answer_nothing) {
-  const auto view = read_block(write_block(sample(), 5, 11, 13, 17, 19), {*PoolName::parse("other")});
+  const auto view = parsed(write_block(sample(), 5, 11, 13, 17, 19), {*PoolName::parse("other")});
   ASSERT_TRUE(view);
   EXPECT_EQ(view->pools[0].state, PoolState::probing);
   EXPECT_FALSE(holds_nothing(view->pools[0]));
 }
 
-TEST(PartnerView, is_nothing_before_the_first_publication) {
-  EXPECT_FALSE(read_block(ccm::AgentBlockLayout{}, kPools));
-}
+TEST(PartnerView, is_nothing_before_the_first_publication) { EXPECT_FALSE(parsed(ccm::AgentBlockLayout{}, kPools)); }
 
 TEST(PartnerView, is_nothing_where_a_field_has_no_meaning) {
   const ccm::AgentBlockLayout good = write_block(sample(), 5, 11, 13, 17, 19);
   const auto refused = [&good](auto spoil) {
     ccm::AgentBlockLayout bad = good;
     spoil(bad);
-    return !read_block(bad, kPools);
+    return !parsed(bad, kPools);
   };
   EXPECT_TRUE(refused([](auto& b) { b.pool_count = ccm::kMaxPools + 1; }));
   EXPECT_TRUE(refused([](auto& b) { b.node_state = static_cast<std::uint8_t>(NodeState::maintenance) + 1; }));
@@ -107,7 +99,7 @@ TEST(PartnerView, survives_any_bytes) {
     ccm::AgentBlockLayout block = write_block(sample(), 5, 11, 13, 17, 19);
     auto* bytes = reinterpret_cast<unsigned char*>(&block);
     for (int flips = 0; flips < 8; ++flips) bytes[random() % sizeof block] = static_cast<unsigned char>(random());
-    const auto view = read_block(block, kPools);
+    const auto view = parsed(block, kPools);
     if (!view) continue;
     EXPECT_EQ(view->pools.size(), kPools.size());
     for (const PartnerPool& pool : view->pools) EXPECT_FALSE(holds_nothing(pool) && may_run(pool));
@@ -131,33 +123,27 @@ TEST(PartnerView, holds_nothing_only_where_nothing_runs_is_owned_or_claimed) {
   }
 }
 
-TEST(PartnerView, tells_of_leases_and_arms_each_by_itself) {
+TEST(PartnerView, HasTheLeaseTimeAndTheArbiter) {
   PublishedView shown = sample();
   shown.lease_over = std::chrono::milliseconds(21'000);
   shown.mailbox = 0x1234'5678'9abc'def0;
-  shown.pools[0].leased = true;
-  shown.pools[1].armed = true;
-  const auto view = read_block(write_block(shown, 5, 11, 13, 17, 19), kPools);
+  const auto view = parsed(write_block(shown, 5, 11, 13, 17, 19), kPools);
   ASSERT_TRUE(view);
   EXPECT_EQ(view->lease_over, std::chrono::milliseconds(21'000));
   EXPECT_EQ(view->mailbox, 0x1234'5678'9abc'def0U);
-  EXPECT_TRUE(view->pools[0].leased && !view->pools[0].armed && !view->pools[0].unleased);
-  EXPECT_TRUE(view->pools[1].armed && !view->pools[1].leased && !view->pools[1].unleased);
-  shown.pools[1].unleased = true;
-  EXPECT_TRUE(read_block(write_block(shown, 5, 11, 13, 17, 19), kPools)->pools[1].unleased);
 }
 
 TEST(PartnerView, with_a_lease_that_never_ends_is_refused) {
   PublishedView shown = sample();
   shown.lease_over = std::chrono::hours(2);
-  EXPECT_FALSE(read_block(write_block(shown, 5, 11, 13, 17, 19), kPools));
+  EXPECT_FALSE(parsed(write_block(shown, 5, 11, 13, 17, 19), kPools));
 }
 
 TEST(RecoveryFlags, HaveFixedBytesAndAreAbsentFromAnOlderBlock) {
   const PoolName name = *PoolName::parse("pool-a");
   PublishedView view;
   view.pools.emplace_back().name = name;
-  const PartnerView older = read_block(write_block(view, 1, 1, 0, 0, 0), {name}).value();
+  const PartnerView older = parsed(write_block(view, 1, 1, 0, 0, 0), {name}).value();
   EXPECT_FALSE(older.evacuating || older.no_takeover || older.fences_on_request || older.pools[0].wants_fence);
   EXPECT_FALSE(older.pools[0].network);
 
@@ -173,7 +159,7 @@ TEST(RecoveryFlags, HaveFixedBytesAndAreAbsentFromAnOlderBlock) {
   const auto bytes = std::bit_cast<std::array<std::uint8_t, 64>>(block.pools[0]);
   EXPECT_EQ(std::vector(bytes.begin() + 48, bytes.begin() + 56),
             (std::vector<std::uint8_t>{2, 4, 6, 5, 0, 0, 0, 0xc0}));
-  const PartnerView read = read_block(block, {name}).value();
+  const PartnerView read = parsed(block, {name}).value();
   EXPECT_TRUE(read.evacuating && read.no_takeover && read.fences_on_request && read.pools[0].wants_fence);
   EXPECT_EQ(read.pools[0].network, view.pools[0].network);
 }
@@ -190,8 +176,7 @@ TEST(UsageDigests, FillTheLastEightNodeWords) {
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
   EXPECT_EQ(block.pools[8].node_word, 0xa101a100U);
   EXPECT_EQ(block.pools[15].node_word, 0xa10fa10eU);
-  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].usage_digest, 0x10f);
-  EXPECT_EQ(read_block(block, {names[15]}).value().pools[0].unsynced, 5);
+  EXPECT_EQ(parsed(block, {names[15]}).value().pools[0].unsynced, 5);
 }
 
 TEST(StatusExtension, HasFixedBytesAndIsAbsentFromAnOlderPartner) {
@@ -210,7 +195,9 @@ TEST(StatusExtension, HasFixedBytesAndIsAbsentFromAnOlderPartner) {
   expected.words[43] = 6;
   EXPECT_EQ(write_extension(view), expected);
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
-  EXPECT_FALSE(read_block(block, kPools).value().has_extension);
+  EXPECT_TRUE(is_too_old(block, {}));
+  EXPECT_FALSE(read_block(block, kPools, {}));
+  EXPECT_FALSE(is_too_old({}, {})) << "it has published nothing yet";
 
   expected.words[0] += 1;  // a later version, with a field that is unknown here
   expected.words[1] = 77;
@@ -233,7 +220,7 @@ TEST(FenceTargets, ShareTwoNodeWordsWithTheStorageFlags) {
   const ccm::AgentBlockLayout block = write_block(view, 1, 1, 0, 0, 0);
   EXPECT_EQ(block.pools[6].node_word, 0xffff0001U);
   EXPECT_EQ(block.pools[7].node_word, 0x123456ffU);
-  EXPECT_EQ(read_block(block, kPools).value().fence_targets, view.fence_targets);
+  EXPECT_EQ(parsed(block, kPools).value().fence_targets, view.fence_targets);
 }
 
 }  // namespace

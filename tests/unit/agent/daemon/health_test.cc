@@ -24,8 +24,8 @@ class PairHealth : public testing::Test {
     pool().set_state("serving");
     pool().set_partner_state("elsewhere");
     beta_.node_state = NodeState::standby;
-    beta_.extended = beta_.fences_on_request = true;
-    beta_.pools.emplace_back().digest = 1;
+    beta_.fences_on_request = true;
+    beta_.pools.emplace_back().configured = true;
   }
 
   control::v1::PoolStatus& pool() { return status_.pools().empty() ? *status_.add_pools() : *status_.mutable_pools(0); }
@@ -60,7 +60,7 @@ TEST_F(PairHealth, NeedsAFenceOrALease) {
   EXPECT_EQ(answer(), "critical leases beta");
   beta_.faults = 0;
   EXPECT_EQ(answer(), "warning leases");
-  beta_.pools[0].armed = true;
+  beta_.lease.armed = true;
   beta_.fences_on_request = false;
   EXPECT_EQ(answer(), "ok");
 }
@@ -161,7 +161,7 @@ TEST_F(PairHealth, AdvisesWhatFitsANewCopyAndALinkThatConnects) {
   shown.set_copy("stale");
   shown.set_partner_copy("sole");
   EXPECT_EQ(next_step(), "repair the replication link");
-  shown.set_problem(kCopiesConnecting);
+  shown.set_connecting(true);
   EXPECT_EQ(next_step(), "wait while DRBD connects the copies");
 }
 
@@ -207,11 +207,17 @@ TEST_F(PairHealth, AdvisesNoReloadWhileOneIsInProgress) {
   EXPECT_TRUE(advice().starts_with("wait until"));
 }
 
-TEST_F(PairHealth, WarnsOfALostRailAndAnOlderPartner) {
+TEST_F(PairHealth, WarnsOfALostRail) {
   status_.mutable_ccm()->add_rails()->set_handshake("idle");
   EXPECT_EQ(answer(), "warning links");
-  beta_.extended = false;
-  EXPECT_EQ(answer(), "warning partner beta");
+}
+
+TEST_F(PairHealth, IsCriticalBesideAPartnerThatIsTooOld) {
+  status_.mutable_partner_status()->set_too_old(true);
+  const control::v1::Health health = assess_health(status_, {});
+  EXPECT_EQ(health.level(), "critical");
+  EXPECT_EQ(health.findings(0).code(), "partner-too-old");
+  EXPECT_FALSE(health.directions(0).possible() || health.directions(1).possible());
 }
 
 }  // namespace

@@ -12,14 +12,6 @@ ccm::Key relay_key(char filler) {
 
 const RelayFrame kFrame{RelayFrame::Kind::reply, 3, 4, "abc"};
 
-TEST(RelayFrame, HasTheseBytes) {
-  std::string hex;
-  for (const char c : seal_frame(kFrame, {1, 2}, relay_key('k')))
-    hex += fmt::format("{:02x}", static_cast<unsigned char>(c));
-  EXPECT_EQ(hex.substr(0, 70), "48415052454c4159010002000300000003000000000000000400000000000000616263");
-  EXPECT_EQ(hex.substr(70), "455016e6cec190e914b3ccf6bec51889e57bd131f8d2391c60702235276ed129");
-}
-
 TEST(RelayFrame, HasTheseBytesWhenEncrypted) {
   std::string hex;
   for (const char c : encrypt_frame(kFrame, {1, 2}, relay_key('k'), {std::byte{7}}))
@@ -30,13 +22,10 @@ TEST(RelayFrame, HasTheseBytesWhenEncrypted) {
   EXPECT_EQ(hex.substr(96), "afc8746740f90b91385a58b425df81692f7251");
 }
 
-class EachRelayVersion : public testing::TestWithParam<bool> {};
-INSTANTIATE_TEST_SUITE_P(Encrypted, EachRelayVersion, testing::Bool());
-
-TEST_P(EachRelayVersion, OpensOnlyUnchangedAndForItsReceiver) {
+TEST(RelayFrame, OpensOnlyUnchangedAndForItsReceiver) {
   const ccm::Key key = relay_key('k');
   const ccm::Key other = relay_key('x');
-  const std::string sealed = GetParam() ? encrypt_frame(kFrame, {1, 2}, key, {}) : seal_frame(kFrame, {1, 2}, key);
+  const std::string sealed = encrypt_frame(kFrame, {1, 2}, key, {});
   EXPECT_EQ(open_frame(sealed, {1, 2}, key), kFrame);
   EXPECT_FALSE(open_frame(sealed, {2, 1}, key));
   EXPECT_FALSE(open_frame(sealed, {1, 3}, key));

@@ -16,13 +16,13 @@ class Summary : public testing::Test {
     status_.add_fence_devices("power");
     status_.mutable_ccm()->set_running(true);
     status_.mutable_partner_status()->set_verdict("alive");
-    beta_.extended = beta_.fences_on_request = true;
+    beta_.fences_on_request = true;
     for (const bool own : {true, false}) {
       control::v1::PoolStatus& pool = *status_.add_pools();
       pool.set_name(own ? "pool-a" : "pool-b");
       pool.set_state(own ? "serving" : "elsewhere");
       pool.set_partner_state(own ? "elsewhere" : "serving");
-      beta_.pools.emplace_back().digest = 1;
+      beta_.pools.emplace_back().configured = true;
     }
   }
 

@@ -3,24 +3,13 @@
 function troubles() {
   const out = [];
   const add = (kind, title, text) => text && out.push({ kind, title, text });
-  const { findings, holds, planned } = status.health;
+  const { findings, notices, holds, planned } = status.health;
   if (!planned && !findings.some((finding) => finding.next_step === status.to_do)) add("bad", "To do", status.to_do);
   for (const finding of findings.filter((each) => !holds.some((hold) => hold.release === each.next_step))) {
     const critical = finding.level === "critical";
     add(critical ? "bad" : "wary", critical ? "Critical" : "Warning", finding.next_step ? `${finding.text}. Next: ${finding.next_step}` : finding.text);
   }
-  const ccm = status.ccm || { running: false, problem: "", early_boot_problems: [], networks: [] };
-  if (!ccm.running) add("bad", "Connection manager", ccm.problem);
-  for (const device of status.fence_health) {
-    if (!device.needs_repair) add("wary", `Fence device ${device.name}`, device.problem && `${device.health}: ${device.problem}`);
-  }
-  const fence = status.last_fence;
-  if (fence && fence.result !== "confirmed") add("bad", "Last fence", `${fence.result} by ${fence.device}: ${fence.reason}`);
-  if (ccm.watchdog && ccm.watchdog.problem) add("wary", "Watchdog", ccm.watchdog.problem);
-  for (const text of ccm.early_boot_problems) add("wary", "Early boot", text);
-  if (status.local_health && status.local_health.factor > 1) {
-    add("wary", "This node is overloaded", `${status.local_health.fact}; heartbeat timeouts are multiplied by ${status.local_health.factor}`);
-  }
+  for (const notice of notices) add("wary", "Note", notice.text);
   return out;
 }
 

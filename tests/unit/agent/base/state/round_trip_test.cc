@@ -52,8 +52,6 @@ TEST_P(RoundTrip, OfTheStateFile) {
       pool.released = coin();
       pool.held = coin();
       pool.leased = coin();
-      pool.lease_over = std::chrono::milliseconds(below(60'000));
-      pool.mailbox = random_();
       scramble(pool.partner_boot.bytes);
     }
     const auto bytes = encode_state(identity, state);
@@ -73,15 +71,11 @@ TEST_P(RoundTrip, OfThePublishedPools) {
       pool.epoch = Epoch(random_());
       pool.claim = Epoch(random_());
       pool.released = coin();
-      pool.leased = coin();
-      pool.armed = coin();
     }
     std::ranges::reverse(names);
-    const auto read = read_block(write_block(view, 1, 1, random_(), 0, 0), names);
+    const auto read = read_block(write_block(view, 1, 1, random_(), 0, 0), names, write_extension(view));
     ASSERT_TRUE(read);
-    const auto fields = [](const auto& pool) {
-      return std::tie(pool.epoch, pool.claim, pool.released, pool.leased, pool.armed);
-    };
+    const auto fields = [](const auto& pool) { return std::tie(pool.epoch, pool.claim, pool.released); };
     for (std::size_t i = 0; i < names.size(); ++i)
       ASSERT_EQ(fields(read->pools[i]), fields(view.pools[names.size() - 1 - i]));
   }

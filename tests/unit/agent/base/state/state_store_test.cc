@@ -29,11 +29,7 @@ PoolDurable pool(const char* name, std::uint64_t epoch, const char* owner, bool 
           .released = released,
           .claim = Epoch(claim),
           .partner_boot = *BootId::parse("ffeeddcc-bbaa-9988-7766-554433221100"),
-          .held = held,
-          .leased = false,
-          .armed = {},
-          .lease_over = {},
-          .mailbox = 0};
+          .held = held};
 }
 
 DurableState some_state() {
@@ -41,9 +37,6 @@ DurableState some_state() {
   state.boot_id = *BootId::parse("00112233-4455-6677-8899-aabbccddeeff");
   state.pools = {pool("pool-a", 7, "alpha", false, 8, true), pool("pool-b", 0x0102030405060708, "", true, 0)};
   state.pools[0].leased = true;
-  state.pools[0].armed = Epoch(7);
-  state.pools[0].lease_over = std::chrono::milliseconds(42);
-  state.pools[0].mailbox = 0x0a0b;
   state.pools[1].earlier_boot = true;
   state.inhibitions.at(2) = {.on = true,
                              .since = WallTime(0x0102030405),
@@ -73,6 +66,21 @@ std::string hex(std::string_view bytes) {
   return out;
 }
 
+// The file of an earlier version, which ends after `length` bytes.
+std::vector<std::byte> as_version(std::uint32_t version, std::vector<std::byte> bytes, std::size_t length) {
+  bytes.resize(length);
+  StateHeaderLayout header{};
+  std::memcpy(&header, bytes.data(), sizeof header);
+  header.version = version;
+  header.bytes = static_cast<std::uint32_t>(length);
+  header.crc = 0;
+  std::memcpy(bytes.data(), &header, sizeof header);
+  header.crc = crc32c(bytes);
+  std::memcpy(bytes.data(), &header, sizeof header);
+  return bytes;
+}
+constexpr std::size_t kBytesOfVersion5 = 0x5a0;
+
 class AState : public testing::Test {
  protected:
   auto load() const { return load_state(folder_.path(), identity()); }
@@ -85,7 +93,7 @@ class AState : public testing::Test {
 };
 
 // Made by another program.
-TEST_F(AState, HasTheBytesOfVersion5) {
+TEST_F(AState, ReadsTheBytesOfVersion5) {
   const std::string zeros(416, '0');
   const auto padded = [&zeros](const std::string& digits, std::size_t bytes) {
     return digits + zeros.substr(0, 2 * bytes - digits.size());
@@ -104,58 +112,45 @@ TEST_F(AState, HasTheBytesOfVersion5) {
                              padded("", 208) + padded("02000000", 8) +                              //
                              padded("11", 8) + padded("22", 8) + padded("", std::size_t{14} * 8) +  //
                              padded("33", 8) + padded("44", 8) + padded("", std::size_t{14} * 8);
-  const std::string bytes = hex(good_bytes());
-  EXPECT_EQ(bytes.substr(0, 32), head);
-  EXPECT_EQ(bytes.substr(32, 8), "c194397c");
-  EXPECT_EQ(bytes.substr(40), after_crc + orders);
+  const std::string digits = head + "c194397c" + after_crc + orders;
+  std::vector<std::byte> bytes;
+  for (std::size_t i = 0; i < digits.size(); i += 2)
+    bytes.push_back(static_cast<std::byte>(std::stoi(digits.substr(i, 2), nullptr, 16)));
+  EXPECT_EQ(decode_state(identity(), bytes), some_state());
 }
 
-TEST_F(AState, WithDirectivesIsVersion6AndEndsWithThem) {
+TEST_F(AState, EndsWithDirectivesNotesAndLeasesAndIsReadWithoutThem) {
   DurableState state = some_state();
   state.standby = {{0x11}, {0x20}};
   state.pools[1].directive = {0x01020308};
-  const std::vector<std::byte> bytes = encode_state(identity(), state);
-  const std::string text = hex(as_text(bytes));
-  EXPECT_EQ(text.substr(16, 8), "06000000");
-  EXPECT_EQ(text.substr(2 * good_bytes().size()), "11000000200000000000000008030201" + std::string(112, '0'));
-  EXPECT_EQ(decode_state(identity(), bytes), state);
-}
-
-TEST_F(AState, WithUnsyncedSettingsOrResetsIsVersion7AndEndsWithThem) {
-  DurableState state = some_state();
+  const DurableState of_version6 = state;
   state.pools[0].unsynced = 4;
   state.pools[1].resets = {.count = 2, .served = true, .requested = true};
   state.pools[1].agreed_usage = 0x1234;
-  const std::vector<std::byte> bytes = encode_state(identity(), state);
-  const std::string text = hex(as_text(bytes));
-  EXPECT_EQ(text.substr(16, 8), "07000000");
-  EXPECT_EQ(text.substr(2 * good_bytes().size()),
-            std::string(144, '0') + "040000000000000201013412" + std::string(168, '0'));
-  EXPECT_EQ(decode_state(identity(), bytes), state);
-}
-
-TEST_F(AState, WithANodeLeaseIsVersion8AndEndsWithIt) {
-  DurableState state = some_state();
-  state.pair = {.same_rules = true};
+  const DurableState of_version7 = state;
   state.pair.bound = {std::chrono::milliseconds(0x1122), std::chrono::milliseconds(5), 0x33};
   state.pair.armed = {std::chrono::milliseconds(0x4455), std::chrono::milliseconds(8), 0x66};
   state.pools[1].in_sync_at = Epoch(7);
   const std::vector<std::byte> bytes = encode_state(identity(), state);
   const std::string text = hex(as_text(bytes));
   EXPECT_EQ(text.substr(16, 8), "08000000");
-  EXPECT_EQ(text.substr(2 * good_bytes().size()),
-            std::string(336, '0') + "0d000000020000002211000055440000" + "33000000000000006600000000000000" +
-                "05000000080000000000000000000000" + "07" + std::string(238, '0'));
+  EXPECT_EQ(text.substr(2 * kBytesOfVersion5), "11000000200000000000000008030201" + std::string(112, '0') +  //
+                                                   "040000000000000201013412" + std::string(168, '0') +      //
+                                                   "0d000000020000002211000055440000" +
+                                                   "33000000000000006600000000000000" +
+                                                   "05000000080000000000000000000000" + "07" + std::string(238, '0'));
   EXPECT_EQ(decode_state(identity(), bytes), state);
+  EXPECT_EQ(decode_state(identity(), as_version(7, bytes, kBytesOfVersion5 + 72 + 96)), of_version7);
+  EXPECT_EQ(decode_state(identity(), as_version(6, bytes, kBytesOfVersion5 + 72)), of_version6);
 }
 
-TEST_F(AState, OfAPairWithoutLeasesStaysReadableForEarlierReleases) {
+TEST_F(AState, ReadsTheFlagsThatAnEarlierVersionHasInItsFirstPool) {
   DurableState state = some_state();
-  state.pools.erase(state.pools.begin());
-  state.pair = {.same_rules = true, .signs_tested = true};
-  const std::vector<std::byte> bytes = encode_state(identity(), state);
-  EXPECT_EQ(hex(as_text(bytes)).substr(16, 8), "05000000");
-  EXPECT_EQ(decode_state(identity(), bytes), state);
+  std::vector<std::byte> bytes = encode_state(identity(), state);
+  const std::uint64_t flags = 0x5052'4941'5000'0003;
+  std::memcpy(&bytes[104 + 112], &flags, sizeof flags);
+  state.pair.signs_tested = true;
+  EXPECT_EQ(decode_state(identity(), as_version(5, bytes, kBytesOfVersion5)), state);
 }
 
 TEST_F(AState, KeepsTheCauseOfAHoldWhateverItsReasonSays) {
@@ -197,9 +192,6 @@ TEST_F(AState, OfAnOlderVersionIsReadWithoutWhatItDidNotHave) {
     state.inhibitions = {};
     state.fences = {};
     state.pools[0].leased = false;
-    state.pools[0].armed = {};
-    state.pools[0].lease_over = {};
-    state.pools[0].mailbox = 0;
     state.pools[1].earlier_boot = false;
     const std::vector<std::byte> bytes = encode_state(identity(), state);
     StateHeaderLayout header{};
@@ -211,13 +203,7 @@ TEST_F(AState, OfAnOlderVersionIsReadWithoutWhatItDidNotHave) {
       old.insert(old.end(), at, at + static_cast<std::ptrdiff_t>(length));
       if (version == 1) state.pools[i].partner_boot = BootId{};
     }
-    header.version = version;
-    header.bytes = static_cast<std::uint32_t>(old.size());
-    header.crc = 0;
-    std::memcpy(old.data(), &header, sizeof header);
-    header.crc = crc32c(old);
-    std::memcpy(old.data(), &header, sizeof header);
-    const auto decoded = decode_state(identity(), old);
+    const auto decoded = decode_state(identity(), as_version(version, old, old.size()));
     ASSERT_TRUE(decoded) << decoded.error();
     state.pools[1].earlier_boot = true;  // what is not held here was not seen, for all that is known
     EXPECT_EQ(*decoded, state) << version;
@@ -229,7 +215,7 @@ TEST_F(AState, WithOrdersThatMakeNoSenseIsRefused) {
   const auto refused = [](auto change) {
     std::vector<std::byte> bytes = encode_state(identity(), some_state());
     StateOrdersLayout orders{};
-    const std::size_t at = bytes.size() - sizeof orders;
+    const std::size_t at = kBytesOfVersion5 - sizeof orders;
     std::memcpy(&orders, bytes.data() + at, sizeof orders);
     change(orders);
     std::memcpy(bytes.data() + at, &orders, sizeof orders);
@@ -288,7 +274,7 @@ TEST_F(AState, ThatCannotBeUsedIsKeptAsideOnceAndStaysInPlace) {
   const std::string cut = good_bytes().substr(0, 150);
   EXPECT_EQ(problem_with(cut),
             (folder_ / "state") +
-                " cannot be used: it has 150 bytes, but its header says 1440: it is truncated or partly written");
+                " cannot be used: it has 150 bytes, but its header says 1776: it is truncated or partly written");
   for (int start = 0; start < 3; ++start) {
     const auto again = load();
     ASSERT_FALSE(again);

@@ -39,16 +39,14 @@ TEST_F(Store, AFailedAcquisitionIsDoubtfulUntilAWriteSucceeds) {
   EXPECT_FALSE(store_.doubtful());
 }
 
-TEST_F(Store, PossessionAndLeasesSurviveARestartButNotAReboot) {
+TEST_F(Store, PossessionSurvivesARestartButNotAReboot) {
   store_.acquire(0, Epoch(3));
-  store_.edit(0).leased = true;
   store_.edit(0).claim = Epoch(5);
   write();
   for (const bool same_boot : {true, false}) {
     OwnershipStore next(config_);
     ASSERT_TRUE(next.load(store_.durable(), boot(same_boot ? 1 : 2)));
     EXPECT_EQ(next.durable(0).held, same_boot);
-    EXPECT_EQ(next.leased(0), same_boot);
     EXPECT_EQ(next.durable(0).epoch, Epoch(3));
     EXPECT_EQ(next.durable(0).claim, Epoch());
   }

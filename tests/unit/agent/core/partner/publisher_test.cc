@@ -14,7 +14,7 @@ class Publishing : public PartnerRig {
     contact_.update(now_);
     publisher_.update(now_, view);
     if (!out_.take().publish) return std::nullopt;
-    return read_block(publisher_.block(), {config_.pools[0].name}).value().saw_serial;
+    return read_block(publisher_.block(), {config_.pools[0].name}, publisher_.extension()).value().saw_serial;
   }
 
   DiskContact contact_{out_, partner_};

@@ -1,3 +1,4 @@
 hapair_test(test_agent_metrics HEADERS protobuf json SOURCES exporter_test.cc
   LINKS hapair_agent_core hapair_agent_metrics hapair_agent_events hapair_ccm_wire hapair_heartbeat)
-hapair_program(example_metrics FRONT_END HEADERS protobuf json SOURCES example_metrics.cc LINKS hapair_agent_metrics hapair_agent_events)
+hapair_program(example_metrics FRONT_END HEADERS protobuf json SOURCES example_metrics.cc
+  LINKS hapair_agent_health hapair_agent_metrics hapair_agent_events)

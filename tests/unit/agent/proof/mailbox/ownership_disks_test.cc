@@ -42,7 +42,7 @@ class Side {
                .backoff = std::chrono::milliseconds(5),
                .lock_folder = lock_folder},
               {.outcome = [this](PoolIndex pool, const BallotOutcome& outcome) { outcomes[pool] = outcome; },
-               .seen = [this](PoolIndex) { ++seen; }}),
+               .seen = [this] { ++seen; }}),
         own(lower ? PairSide::lower : PairSide::upper) {}
 
   void claim(PoolIndex pool) {
@@ -166,28 +166,6 @@ TEST_P(OwnershipOnSomeDisks, IsRememberedByTheNextLifeOfBothNodes) {
     EXPECT_EQ(claimed(*beta), Kind::decided);
     EXPECT_EQ(beta->disks.decided(0), (ccm::OwnershipDecision{2 * life, {Epoch(2 * life), PairSide::upper}}));
   }
-}
-
-TEST_P(OwnershipOnSomeDisks, IsShownByACompleteLook) {
-  const auto devices = make_disks(GetParam());
-  const auto alpha = node(devices, true);
-  const auto beta = node(devices, false);
-  ASSERT_EQ(claimed(*alpha), Kind::decided);
-  const ccm::OwnershipDecision mine = alpha->disks.decided(0);
-  const auto looked = [&] {
-    const Instant asked = SystemClock().now();
-    alpha->disks.look(0);
-    EXPECT_TRUE(loop_.run_until([&] {
-      const auto look = alpha->disks.newest_read(0, mine);
-      return look && look->began >= asked;
-    }));
-    return alpha->disks.newest_read(0, mine).value_or(CompleteRead{}).shows;
-  };
-  EXPECT_EQ(looked(), ClaimObservation::none);
-  ASSERT_EQ(claimed(*beta), Kind::decided);
-  EXPECT_GE(looked(), ClaimObservation::voted);
-  EXPECT_FALSE(renews_lease(looked()));
-  EXPECT_GT(alpha->seen, 0);
 }
 
 TEST_F(OwnershipOnDisks, NothingIsWrittenToADiskThatIsNotThisPairs) {

@@ -139,7 +139,7 @@ TEST_F(TheHapairCommand, SaysWhatToDoWhereTheAgentDoesNotRun) {
 
 TEST_F(TheHapairCommand, ShowsTheStatusWithoutColourWhereNobodyWatches) {
   serve();
-  const auto result = run({"status"});
+  const auto result = run({"status", "--verbose"});
   EXPECT_EQ(result.code, 0) << result.err;
   EXPECT_TRUE(result.out.starts_with("alpha: serving   (pair")) << result.out;
   EXPECT_EQ(Json::parse(run({"status", "--json"}).out)["state"], "serving");

@@ -17,16 +17,5 @@ TEST(Goals, AMoveIsNotGivenUpWhileThePartnerOnlyPauses) {
   EXPECT_TRUE(is_final(status, outcome));
 }
 
-TEST(Goals, AGivebackFailsIfThePoolReturns) {
-  control::v1::StatusReply status;
-  status.set_partner("beta");
-  control::v1::PoolStatus& pool = *status.add_pools();
-  pool.set_name("files");
-  pool.set_state("elsewhere");
-  EXPECT_FALSE(find_returned(status, {"files"}));
-  pool.set_state("acquiring");
-  EXPECT_FALSE(find_returned(status, {"files"}).value_or(Outcome{true, ""}).succeeded);
-}
-
 }  // namespace
 }  // namespace hapair::cli

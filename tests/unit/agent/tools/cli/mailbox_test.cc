@@ -73,7 +73,7 @@ class AMailboxDisk : public testing::Test {
                                  .backoff = std::chrono::milliseconds(5),
                                  .lock_folder = folder_ / "."},
                                 {.outcome = [&](agent::PoolIndex, const agent::BallotOutcome& one) { outcome = one; },
-                                 .seen = [&](agent::PoolIndex) { ++seen; }});
+                                 .seen = [&] { ++seen; }});
     disks.begin(pool, agent::Proposal{.epoch = Epoch(7),
                                       .owner = lower ? ccm::PairSide::lower : ccm::PairSide::upper,
                                       .rests_on = std::nullopt});
