@@ -105,10 +105,20 @@ void ClaimDriver::refuse_unprovable(Instant now, PoolIndex pool) {
   out_.log(now, pool, view_.partner.decision(), msg::TakeoverUnprovable{cause});
 }
 
+// If operators force a takeover on both nodes, each would revoke the other's lease again and again, and no wait would
+// end. So the node that is revoked first gives way.
+bool ClaimDriver::outbid(PoolIndex pool) const {
+  const PoolMachine& machine = view_.pools[pool];
+  const Claim& claim = machine.claim();
+  const bool needs_lease = !view_.config.policy.fences || claim.fence_failed;
+  return machine.in(PoolState::fencing) && claim.cause == ClaimCause::force && needs_lease &&
+         view_.partner.responds() && view_.node_lease.revoked_since(claim.written_at);
+}
+
 bool ClaimDriver::review_claim(Instant now, PoolIndex pool) {
   const PoolMachine& machine = view_.pools[pool];
   if (!machine.claims()) return false;
-  if (!view_.fence.in_flight() && !view_.placement().claim_holds(now, pool) &&
+  if (!view_.fence.in_flight() && (!view_.placement().claim_holds(now, pool) || outbid(pool)) &&
       driver_.fire(now, pool, PoolEvent::partner_back))
     return true;
   // A partner that has been heard since is not proven down, but it cannot have got a pool that was claimed.

@@ -23,6 +23,7 @@ class ClaimDriver {
  private:
   bool take(Instant now, PoolIndex pool, const DownProof& proof);
   void refuse_unprovable(Instant now, PoolIndex pool);
+  [[nodiscard]] bool outbid(PoolIndex pool) const;
   // True if the pool's state here allows an automatic takeover from a partner that is down.
   [[nodiscard]] bool takes_over(PoolIndex pool) const;
 

@@ -64,6 +64,7 @@ void NodeLease::begin_again(Instant now) {
 
 void NodeLease::on_partners_claim(Instant now, std::uint64_t instance) {
   if (instance == obeyed_ || std::exchange(revoked_by_, instance) || !bound()) return;
+  revoked_at_ = now;
   partner_.on_overruled(now);
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (binds(i)) cover_again(now, i);

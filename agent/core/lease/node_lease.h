@@ -65,6 +65,7 @@ class NodeLease {
   [[nodiscard]] bool waived() const { return partner_.proof().get() && partner_.proof().get()->waives_lease; }
   [[nodiscard]] bool binds(PoolIndex pool) const;
   [[nodiscard]] bool revoked() const { return revoked_by_.has_value(); }
+  [[nodiscard]] bool revoked_since(Instant time) const { return revoked_at_ >= time; }
   // L4 is complete for that revocation, also on disk.
   [[nodiscard]] bool has_obeyed(std::uint64_t instance) const { return obeyed_ == instance && store_.flushed(); }
   // The arbiter has renewed the lease in this run, and at least half of it is left.
@@ -120,6 +121,7 @@ class NodeLease {
   std::optional<Instant> checked_at_;  // the start of the arbiter's newest renewal
   std::optional<Instant> missed_;      // when the last renewal that became overdue was due
   std::optional<std::uint64_t> revoked_by_;
+  std::optional<Instant> revoked_at_;  // when it learned of the last revocation
   std::optional<std::uint64_t> obeyed_;
   Instant steady_since_;
   Instant began_at_;
