@@ -18,6 +18,7 @@
 
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
+#include "ccm/wire/beat_age.h"
 #include "ccm/wire/beat_datagram.h"
 #include "ccm/wire/link_keys.h"
 
@@ -50,7 +51,7 @@ struct BeatCounters {
 
 class BeatExchange {
  public:
-  static constexpr Duration kMaxRoundTrip = std::chrono::seconds(1);
+  static constexpr Duration kMaxRoundTrip = kOldestBeat;
 
   BeatExchange(const BeatIdentity& identity, const LinkKeys& keys);
   void set_keys(const LinkKeys& keys) { keys_ = keys.derived(beat_key); }

@@ -102,6 +102,11 @@ void World::give_vote() {
   for (NodeIndex n = 0; n < kNodes && !vote_; ++n) {
     if (!asks(n)) continue;
     vote_ = n;
+    // corosync-qdevice withdraws the vote of a lost connection before it makes a new one.
+    if (Corosync& own = corosync_.at(n); now_ < std::exchange(own.votes_until, Instant())) {
+      own.standing = ++standings_;
+      ++own.gaps;
+    }
     regroup(n);
   }
 }

@@ -1,11 +1,14 @@
-// Leases that are based on Corosync's quorum. lease.h has the rules that they share with mailbox leases. QuorumSource
-// implements the differences.
+// Leases that are based on Corosync's quorum. node_lease.h has the rules that they share with mailbox leases.
+// QuorumSource implements the differences.
 //
 // Assumptions about Corosync 3: votequorum(5), cpg_overview(3), corosync-qdevice(8)
 //   A1. A ring's number is never reused, and a member that has entered another ring never returns to the old one.
 //   A2. Of two rings without a common member, at most one has quorum without the quorum device. A check counts only
 //       while quorum needs more than half of all configured votes (quorum_standing.h).
 //   A3. After the device moves its vote to one ring, a node of the other counts that vote for at most `slack`.
+//   A4. A node gets the vote back only after it has stopped counting it. With ffsplit, corosync-qdevice withdraws its
+//   vote
+//       when it loses its connection, and so before it connects again.
 //
 // Terms
 //   check  A QuorumCheck (agent/proof/corosync/ring_check.h). It proves that this node was in a ring whose token every
@@ -35,12 +38,12 @@
 //      check, contrary to A1.
 //   4. So one of the rings needs the device's vote (A2), and B has had quorum from V to its last check.
 //   5. If the device gave its vote to R before V, A does not count an older vote after V + slack (A3).
-//   6. If it gave its vote to R' later, that was before V + slack + fed. B stops counting it `slack` after that,
-//      which is before its last check, so the wait is broken.
+//   6. If it gave its vote to R' later, that was before V + slack + fed. B stops counting it within `slack`, even if
+//      it gets the vote back (A4). That is before its last check, so the wait is broken.
 //   7. So there is no such check. The pool is stopped or A is reset by V + slack + lease_over.
 //
-// Not covered: the cases in lease.h, and a Corosync that breaks the assumptions, for example after `corosync-quorumtool
-// -v` or with a configuration that was changed on only one node.
+// Not covered: the case in node_lease.h, and a Corosync that breaks the assumptions, for example after
+// `corosync-quorumtool -v` or with a configuration that was changed on only one node.
 #pragma once
 
 #include <cstdint>

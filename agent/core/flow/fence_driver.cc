@@ -10,6 +10,7 @@
 #include "agent/core/model/transitions.h"
 #include "agent/core/partner/running_evidence.h"
 #include "agent/core/partner/silence.h"
+#include "ccm/wire/beat_age.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::agent {
@@ -161,8 +162,15 @@ void FenceDriver::on_result(Instant now, const FenceReport& report) {
   if (!confirmed || report.by_partner || !contradicted(now, report)) return end_round(now, report);
   // A device that switched the wrong outlet confirms too, so the heartbeats must stop as well.
   const RunningEvidence& running = partner_.running();
-  fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + view_.config.policy.beats_end);
+  fence_.verify(report, std::max(now, running.blind_since().value_or(now)) + view_.config.policy.beats_end +
+                            (disk_may_lag() ? ccm::kOldestBeat : Duration()));
   out_.log(now, partner_.decision(), msg::FenceDoubted{report.device, running.last_seen(), *fence_.deadline() - now});
+}
+
+// A slow disk can deliver a heartbeat after its sender has lost power. That would end the proof, and cost another
+// fence. So if the partner was last heard without a rail, a gap in the heartbeats is not yet their end.
+bool FenceDriver::disk_may_lag() const {
+  return view_.config.policy.has_mailbox && partner_.running().last_seen() == heartbeat::Verdict::interconnect_lost;
 }
 
 void FenceDriver::on_verdict(Instant now) {
@@ -170,7 +178,7 @@ void FenceDriver::on_verdict(Instant now) {
   if (const auto blind = partner_.running().blind_since()) {
     fence_.verify_until(std::max(*fence_.deadline(), *blind + view_.config.policy.beats_end));
   }
-  if (contradicted(now, fence_.unverified())) return;
+  if (contradicted(now, fence_.unverified()) || disk_may_lag()) return;
   // A hapaird that was stalled gets verdicts late, and the next heartbeat may still be in the queue.
   if (now - partner_.assessment().since > kLateVerdict) return fence_.verify_until(now + kQueueDrained);
   end_round(now, FenceReport(fence_.unverified()));

@@ -36,6 +36,7 @@ class FenceDriver {
   void start_round(Instant now, PoolIndex due);
   void refuse_at_limit(Instant now, PoolIndex pool);
   [[nodiscard]] bool contradicted(Instant now, const FenceReport& report) const;
+  [[nodiscard]] bool disk_may_lag() const;
   void end_round(Instant now, const FenceReport& report);
   void give_up(Instant now, PoolIndex pool);
   void conclude(Instant now, const FenceReport& report, Instant began);
