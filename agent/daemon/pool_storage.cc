@@ -76,10 +76,24 @@ void PoolStorage::resources_replaced() {
 }
 
 void PoolStorage::poll() {
+  if (surveyed() && std::exchange(exports_changed_, false)) review_in_background();
   if (clock_.now() < surveyed_at_ + kSurveyInterval || !surveyed()) return;
+  if (!exports_watch_) watch_exports();
   surveyed_at_ = clock_.now();
   survey_.ask_again(usages_in(config_.pools));
   if (survey_.idle()) review_in_background();
+}
+
+// An export of the node's NFS server blocks a move, so the next review is too late for it.
+void PoolStorage::watch_exports() {
+  const auto on_change = [](sd_event_source*, const inotify_event* event, void* changed) {
+    *static_cast<bool*>(changed) |= event->len > 0 && std::string_view(event->name) == "etab";
+    return 0;
+  };
+  sd_event_source* source = nullptr;
+  if (sd_event_add_inotify(loop_, &source, "/var/lib/nfs", IN_MOVED_TO | IN_CLOSE_WRITE, on_change,
+                           &exports_changed_) >= 0)
+    exports_watch_.reset(source);
 }
 
 // With many disks, this would hold up the event loop for longer than its heartbeat allows.

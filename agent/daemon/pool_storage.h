@@ -67,6 +67,7 @@ class PoolStorage {
   };
 
   [[nodiscard]] std::vector<Usage> usages_to_check(PoolIndex pool);
+  void watch_exports();
   void review_in_background();
   void log_findings();
   void log_once(Severity severity, const std::string& kind, const std::string& text);
@@ -85,6 +86,8 @@ class PoolStorage {
   Instant surveyed_at_;
   std::set<std::string> reported_;
   bool awaits_review_ = false;
+  bool exports_changed_ = false;
+  EventSource exports_watch_;
   std::optional<BackgroundPoll<Review>> review_;
 };
 

@@ -18,7 +18,8 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
           setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc
           outside/config_lines.cc outside/crypttab_scan.cc outside/mount_scan.cc outside/nfs_scan.cc outside/node_scan.cc
-          outside/outside_uses.cc outside/samba_scan.cc outside/target_scan.cc outside/unit_scan.cc outside/zfs_cache.cc
+          outside/outside_uses.cc outside/samba_scan.cc outside/samba_shares.cc outside/target_scan.cc
+          outside/unit_scan.cc outside/zfs_cache.cc
           outside/zfs_scan.cc
   LINKS PkgConfig::SODIUM nlohmann_json::nlohmann_json
   PUBLIC_LINKS hapair_agent_address hapair_agent_drbd hapair_agent_types)

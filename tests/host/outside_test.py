@@ -131,6 +131,18 @@ class Mounts(OneNode):
         self.assertEqual(self.read(f"{UNITS}/var-lib-data.mount.before-hapair"), unit)
         self.assertEqual(self.shell(f"find {UNITS} -type l -name 'var-lib-data*'"), "")
 
+    def test_a_mount_inside_the_pools_folder_is_refused(self):
+        self.configure(FILES)
+        line = f"{self.pair.disk('own')} {FOLDER}/archive ext4 defaults\n"
+        self.write("/etc/fstab", line)
+        self.assertIn("add that file system to the pool", self.prepare(status=1).stderr)
+        self.assertEqual(self.read("/etc/fstab"), line)
+
+    def test_an_overlay_on_the_pools_folder_is_commented_out(self):
+        self.configure(FILES)
+        self.write("/etc/fstab", f"overlay /var/lib/own overlay lowerdir=/usr,upperdir={FOLDER}/u,workdir={FOLDER}/w\n")
+        self.assert_repaired("line 1 of /etc/fstab")
+
     def test_crypttab_may_not_open_the_pools_disk(self):
         self.configure(FILES)
         self.write("/etc/crypttab", f"secret {DISK} none luks\n")
@@ -146,6 +158,18 @@ class Units(OneNode):
         self.assertEqual(self.problems(), [])
         self.shell("systemctl enable thing.service thing.socket")
         self.assert_repaired("thing.service is enabled", "thing.socket is enabled")
+
+    def test_a_unit_of_the_pool_that_an_enabled_unit_needs_is_refused(self):
+        self.configure(FILES)
+        for name, needs in (("thing", ""), ("middle", "Requires=thing.service"), ("front", "")):
+            self.write_unit(f"{name}.service", f"[Unit]\n{needs}\n[Service]\nExecStart=sleep 600\n")
+        self.write(f"{UNITS}/front.service.d/more.conf", "[Unit]\nWants=other.service middle.service\n")
+        self.edit("alpha", '"resources": [', '"resources": [{"name": "thing", "type": "systemd:thing.service"},')
+        self.assertEqual(self.problems(), [])
+        self.shell("systemctl enable front.service")
+        self.assert_refused("front.service is enabled and needs thing.service")
+        self.edit("alpha", '"resources": [', '"resources": [{"name": "front", "type": "systemd:front.service"},')
+        self.assert_repaired("front.service is enabled, so")
 
     def test_a_boot_imports_no_zfs_pool(self):
         self.configure("name=p,home=alpha,zfs=tank/data")
@@ -180,6 +204,28 @@ class Exports(OneNode):
         self.assertIn("remove crossmnt", self.prepare(status=1).stderr)
         self.assert_refused("and the pool below it")
 
+    def test_a_backslash_in_a_comment_continues_no_line(self):
+        self.configure(FILES)
+        own = "/var/lib/own *(ro) # was D:\\\n"
+        self.write("/etc/exports", f"{own}{FOLDER} *(rw) # was E:\\\n{own}")
+        self.shell("chown 5:6 /etc/exports")
+        self.assert_repaired("line 2 of /etc/exports")
+        self.assertEqual(self.active_lines("/etc/exports"), own + own)
+        self.assertEqual(self.shell("stat -c %u:%g /etc/exports"), "5:6\n")
+
+    def test_an_export_through_a_bind_mount_is_found(self):
+        self.configure(FILES)
+        root = "/var/lib/export *(ro,fsid=0)\n"
+        self.write("/etc/fstab", f"{FOLDER}/homes /var/lib/export/homes none bind\n")
+        self.write("/etc/exports", f"{root}/var/lib/export/homes *(rw,nohide)\n")
+        self.assert_repaired("line 1 of /etc/fstab", "line 2 of /etc/exports")
+        self.assertEqual(self.active_lines("/etc/exports"), root)
+        self.write("/etc/exports", "/var/lib/export *(ro,crossmnt)\n")
+        self.assertEqual(self.problems(), [])
+        self.shell(f"mkdir -p /var/lib/export/homes; mount {DISK} {FOLDER}; "
+                   f"mount --bind {FOLDER} /var/lib/export/homes")
+        self.assertIn("/var/lib/export and the pool below it", " ".join(self.problems()))
+
 
 class Shares(OneNode):
     def enable_samba(self):
@@ -195,10 +241,41 @@ class Shares(OneNode):
         self.write("/etc/samba/more.conf", f"[users]\npath = {FOLDER}/%U\n")
         self.assertEqual(self.problems(), [])
         self.enable_samba()
-        self.assert_repaired("[old] in /etc/samba/smb.conf", "[users] in /etc/samba/more.conf")
+        self.assert_repaired("[users] in /etc/samba/more.conf", "[old] in /etc/samba/smb.conf")
         shown = self.shell("mkdir -p /var/lib/samba; testparm -s")
         self.assertEqual([line for line in shown.split() if line.startswith("[")], ["[global]", "[own]", "[printers]"])
         self.assertNotIn("read only", shown)
+
+    def test_each_way_to_give_a_share_its_path_is_found(self):
+        self.configure(FILES)
+        self.enable_samba()
+        self.write("/etc/samba/path.conf", f"path = {FOLDER}\n")
+        for text in ("[data]\ninclude = /etc/samba/path.conf\n", "[data]\npath = /var/lib/%S\n",
+                     f"[model]\npath = {FOLDER}\navailable = no\n[data]\navailable = yes\ncopy = model\n",
+                     f"[global]\npath = {FOLDER}\n[data]\nread only = no\n",
+                     f"[data]\npath = /srv\n[own]\npath = /srv\n[DATA]\npath = {FOLDER}\n"):
+            with self.subTest(text):
+                self.write("/etc/samba/smb.conf", text)
+                path = self.shell("mkdir -p /var/lib/samba; testparm -s --section-name=data --parameter-name=path")
+                self.assertIn(path, (f"{FOLDER}\n", "/var/lib/%S\n"))
+                self.assert_refused(f"[data] in /etc/samba/smb.conf serves {FOLDER} ")
+
+    def test_the_home_folder_of_a_user_counts(self):
+        self.configure(FILES)
+        self.enable_samba()
+        self.write("/etc/samba/smb.conf", "[homes]\nread only = no\n")
+        self.shell(f"echo database:x:471:471::{FOLDER}:/bin/sh >>/etc/passwd")
+        self.assertEqual(self.problems(), [])
+        self.shell(f"echo member:x:4711:4711::{FOLDER}/member:/bin/sh >>/etc/passwd")
+        self.assert_refused("[homes] in /etc/samba/smb.conf serves home folders on the pool")
+
+    def test_a_share_that_another_copies_stays(self):
+        self.configure(FILES)
+        self.enable_samba()
+        text = f"[data]\npath = {FOLDER}\nhosts allow = 10.0.0.0/8\n[own]\ncopy = data\npath = /srv\n"
+        self.write("/etc/samba/smb.conf", text)
+        self.assertIn("give [own] its own settings", self.prepare(status=1).stderr)
+        self.assertEqual(self.read("/etc/samba/smb.conf"), text)
 
     def test_a_user_share_is_refused(self):
         self.configure(FILES)
@@ -266,11 +343,11 @@ class RunningPair(Servers):
     def test_a_move_does_not_begin_while_the_node_exports_the_pool(self):
         def refused(node, *words):
             return "own NFS server on alpha" in self.pair.shell(node, f"hapair {' '.join(words)} 2>&1 || true")
+        self.pair.shell("alpha", "mkdir -p /var/lib/nfs; : >/var/lib/nfs/etab")
         self.set_up_pair()
         self.wait_ok()
         stops = self.stops("alpha")
-        self.pair.shell("alpha", "mkdir -p /var/lib/nfs; printf '/var/lib/pool-a\\t*(rw)\\n' >/var/lib/nfs/etab; "
-                                 "hapair restart")
+        self.pair.shell("alpha", "exportfs -o rw,no_subtree_check '*:/var/lib/pool-a' || true")
         wait_until(lambda: "running NFS server" in json.dumps(self.pair.ask("beta", "health")), "beta has heard of it",
                    self.details)
         self.assertTrue(refused("alpha", "giveback", "pool-a"))

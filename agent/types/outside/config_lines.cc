@@ -9,6 +9,16 @@ namespace {
 
 constexpr std::string_view kDisabledMark = "# Disabled by hapair prepare: ";
 
+std::string before_comment(const std::string& text, std::string_view marks) {
+  bool quoted = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '"') quoted = !quoted;
+    if (!quoted && marks.contains(text[i]) && (i == 0 || text[i - 1] == ' ' || text[i - 1] == '\t'))
+      return text.substr(0, i);
+  }
+  return text;
+}
+
 }  // namespace
 
 std::vector<ConfigLine> plain_lines(const std::string& content) {
@@ -22,14 +32,15 @@ std::vector<ConfigLine> plain_lines(const std::string& content) {
   return lines;
 }
 
-std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view comment_marks) {
+std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view marks, Comments comments) {
   std::vector<ConfigLine> lines;
-  for (const ConfigLine& line : plain_lines(content)) {
+  for (ConfigLine& line : plain_lines(content)) {
+    if (comments == Comments::after_any_word) line.text = before_comment(line.text, marks);
     if (!lines.empty() && lines.back().last + 1 == line.first && lines.back().text.ends_with('\\')) {
       lines.back().text.back() = ' ';
       lines.back().text += line.text;
       lines.back().last = line.last;
-    } else if (!comment_marks.contains(line.text.front())) {
+    } else if (!line.text.empty() && !marks.contains(line.text.front())) {
       lines.push_back(line);
     }
   }

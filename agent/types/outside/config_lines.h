@@ -1,6 +1,7 @@
 // Reads the lines of other programs' configuration files, and comments them out. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,8 +17,10 @@ struct ConfigLine {
 
 // Without empty lines.
 std::vector<ConfigLine> plain_lines(const std::string& content);
-// Without comments, which begin with one of `comment_marks`. A backslash at the end continues a line.
-std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view comment_marks);
+enum class Comments : std::uint8_t { whole_lines, after_any_word };
+// Without comments, which begin with one of `marks`. A backslash at the end continues a line.
+std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view marks,
+                                        Comments comments = Comments::whole_lines);
 // The edit keeps the numbers of all lines.
 Repair commenting_out(const std::string& file, std::size_t first, std::size_t last);
 // "line 3 of /etc/fstab"

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
@@ -22,10 +23,12 @@ struct MountRule {
   std::string title;
   std::string source;
   std::string target;  // empty for swap
-  bool is_bind = false;
+  std::string options;
   bool automatic = false;  // it needs no other unit or command to start it
   Repair repair{};
   Repair manual_only{};  // keeps it, for a pool that starts it as a unit
+
+  [[nodiscard]] bool is_bind() const { return has_option(options, "bind") || has_option(options, "rbind"); }
 };
 
 Repair adding_noauto(const ConfigLine& line, std::vector<std::string> fields) {
@@ -56,7 +59,7 @@ void add_fstab_rules(std::vector<MountRule>& rules) {
     rules.push_back({.title = line_title(kFstab, line),
                      .source = agent::unescaped_field(fields[0]),
                      .target = is_swap ? "" : agent::unescaped_field(fields[1]),
-                     .is_bind = has("bind") || has("rbind"),
+                     .options = options,
                      .automatic = !has("noauto") || options.contains("systemd.automount") ||
                                   has("x-systemd.wanted-by") || has("x-systemd.required-by"),
                      .repair = commenting_out(kFstab, line.first, line.last),
@@ -64,26 +67,11 @@ void add_fstab_rules(std::vector<MountRule>& rules) {
   }
 }
 
-// The last one counts, and drop-ins come last.
-std::string unit_setting(const std::string& file, const std::string& key) {
-  std::string content = settings_in(file);
-  for (const std::string& drop_in : paths_matching(file + ".d/*.conf")) content += "\n" + settings_in(drop_in);
-  std::string value;
-  for (const ConfigLine& line : continued_lines(content, "#;")) {
-    const std::size_t equals = line.text.find('=');
-    if (equals != std::string::npos && trimmed(line.text.substr(0, equals)) == key)
-      value = trimmed(line.text.substr(equals + 1));
-  }
-  return value;
-}
-
 MountRule unit_rule(const std::string& file) {
   const std::filesystem::path path(file);
-  const std::string options = unit_setting(file, "Options");
-  MountRule rule{.title = file,
-                 .source = unit_setting(file, "What"),
-                 .target = unit_setting(file, "Where"),
-                 .is_bind = has_option(options, "bind") || has_option(options, "rbind")};
+  std::map<std::string, std::string> last;
+  for (auto& [key, value] : unit_settings(path.filename())) last[key] = std::move(value);
+  MountRule rule{.title = file, .source = last["What"], .target = last["Where"], .options = last["Options"]};
   for (const std::string& unit : {path.filename().string(), path.stem().string() + ".automount"}) {
     if (units_starting(unit).empty()) continue;
     rule.automatic = true;
@@ -127,6 +115,30 @@ Owner owner_of_path(NodeScan& scan, const std::string& source, bool is_folder) {
   return owner || !source.starts_with('/') || source.starts_with("/dev/") ? owner : scan.owner_of_folder(source);
 }
 
+// An overlay names its folders in the options.
+Owner owner_of_sources(NodeScan& scan, const MountRule& rule) {
+  for (const std::string& option : files::split_trimmed(rule.options, ",")) {
+    if (!option.starts_with("lowerdir=") && !option.starts_with("upperdir=")) continue;
+    for (const std::string& folder : files::split_trimmed(option.substr(option.find('=') + 1), ":")) {
+      if (const Owner owner = owner_of_path(scan, agent::unescaped_field(folder), true)) return owner;
+    }
+  }
+  return owner_of_path(scan, rule.source, rule.is_bind());
+}
+
+// The pool's mount would hide it, and it would not follow the pool to the partner.
+void judge_mount_below(NodeScan& scan, const MountRule& rule) {
+  if (!rule.automatic || !rule.target.starts_with('/')) return;
+  const Owner owner =
+      scan.owner_of_folder(std::filesystem::path(scan.resolver().follow(rule.target).path).parent_path());
+  if (!owner) return;
+  scan.report(
+      {.resource = *owner,
+       .text = fmt::format("{} mounts {} on {}, inside the pool's folder, and that mount does not move with the pool",
+                           rule.title, rule.source, rule.target),
+       .manual_remedy = "add that file system to the pool, or mount it elsewhere"});
+}
+
 // A mount that is in use may hold the node's own data, so only the user ends it.
 std::string remedy_while_in_use(NodeScan& scan, const MountRule& rule, agent::ResourceId owner, bool is_own_mount) {
   const std::string start = "if the pool's storage and folder are the right ones, ";
@@ -145,7 +157,7 @@ std::string remedy_while_in_use(NodeScan& scan, const MountRule& rule, agent::Re
 // The mount that the rule has made, if it shows the storage of this pool in a place that the pool takes over.
 bool is_pools_mount(NodeScan& scan, const MountRule& rule, const Owner& by_point, agent::PoolIndex pool) {
   if (by_point && !scan.resource(*by_point).unit.empty()) return true;
-  const agent::MountEntry* mount = by_point || rule.is_bind ? real_mount_at(scan, rule.target) : nullptr;
+  const agent::MountEntry* mount = by_point || rule.is_bind() ? real_mount_at(scan, rule.target) : nullptr;
   const Owner mounted = mount == nullptr ? Owner() : scan.owner_of_mount(*mount);
   return mounted && mounted->pool == pool;
 }
@@ -153,10 +165,12 @@ bool is_pools_mount(NodeScan& scan, const MountRule& rule, const Owner& by_point
 // A line with noauto counts too, because every unit that needs a path below it would start it.
 void judge_mount_rule(NodeScan& scan, const MountRule& rule) {
   const Owner by_point = rule.target.empty() ? Owner() : scan.owner_of_mount_point(rule.target);
-  const Owner by_source = owner_of_path(scan, rule.source, rule.is_bind);
+  const Owner by_source = owner_of_sources(scan, rule);
   const Owner owner = by_point ? by_point : by_source;
   const bool is_resource = by_point && !scan.resource(*by_point).unit.empty();
-  if (!owner || (!rule.automatic && (is_resource || !by_source))) return;
+  if (!owner) return judge_mount_below(scan, rule);
+  if (!rule.automatic && (is_resource || !by_source)) return;
+  if (by_source && rule.is_bind() && !rule.target.empty()) scan.add_alias(*by_source, rule.target);
   const bool is_own_mount = is_pools_mount(scan, rule, by_point, owner->pool);
   Finding finding{.resource = *owner,
                   .text = rule.target.empty() ? fmt::format("{} would use the pool's storage as swap", rule.title)

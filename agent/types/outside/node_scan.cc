@@ -112,8 +112,10 @@ Owner NodeScan::owner_of_mount_point(const std::string& path) {
 
 Owner NodeScan::owner_of_folder(const std::string& path) {
   const std::string followed = resolver_.follow(path).path;
-  for (const Place& place : folders_) {
-    if (agent::contains_location(place.location, followed)) return place.owner;
+  for (const std::vector<Place>* places : {&folders_, &aliases_}) {
+    for (const Place& place : *places) {
+      if (agent::contains_location(place.location, followed)) return place.owner;
+    }
   }
   const agent::MountEntry* mount = resolver_.mount_of(followed);
   return mount == nullptr || mount->point == "/" ? std::nullopt : owner_of_mount(*mount);
@@ -124,7 +126,15 @@ Owner NodeScan::owner_of_folder_below(const std::string& path) {
   for (const Place& place : folders_) {
     if (followed == "/" || agent::contains_location(followed, place.location)) return place.owner;
   }
+  for (const agent::MountEntry& mount : resolver_.mounts()) {
+    if (const Owner owner = agent::contains_location(followed, mount.point) ? owner_of_mount(mount) : Owner())
+      return owner;
+  }
   return std::nullopt;
+}
+
+void NodeScan::add_alias(agent::ResourceId owner, const std::string& path) {
+  aliases_.push_back({owner, resolver_.follow(path).path});
 }
 
 bool NodeScan::is_started(const agent::MountEntry& mount) const {

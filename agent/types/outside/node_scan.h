@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 #include "agent/storage/resolver.h"
 #include "agent/types/setup/preparation.h"
@@ -59,6 +60,8 @@ class NodeScan {
   // The path is a pool's folder, lies in one, or is a bind mount of one.
   Owner owner_of_folder(const std::string& path);
   Owner owner_of_folder_below(const std::string& path);
+  // A bind mount would show one of the pool's folders at `path`.
+  void add_alias(agent::ResourceId owner, const std::string& path);
 
   // Whether hapaird has started a resource on it, and has not seen it released. True if that cannot be read.
   [[nodiscard]] bool is_started(const agent::MountEntry& mount) const;
@@ -84,6 +87,7 @@ class NodeScan {
   std::vector<Place> storage_;
   std::vector<Place> mount_points_;
   std::vector<Place> folders_;
+  std::vector<Place> aliases_;
   std::optional<std::string> records_;
   std::vector<Finding> findings_;
 };
@@ -101,6 +105,8 @@ void scan_kernel_targets(NodeScan& scan);
 bool systemd_runs();
 // The units that `systemctl enable` has made start this one, also under another of its names.
 std::vector<std::string> units_starting(const std::string& unit);
+// The keys and values of a unit's file, and then those of its drop-ins.
+std::vector<std::pair<std::string, std::string>> unit_settings(const std::string& unit);
 PreparationStep disabling_step(const std::string& unit);
 
 }  // namespace hapair::cli::outside

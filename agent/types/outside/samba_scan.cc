@@ -1,85 +1,51 @@
-// The shares of the node's own Samba, in smb.conf and the files that it includes.
+// The shares of the node's own Samba that reach a pool.
 #include <fmt/core.h>
+#include <pwd.h>
 #include <algorithm>
-#include <set>
+#include <array>
+#include <cstdio>
+#include <memory>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/outside/config_lines.h"
 #include "agent/types/outside/node_scan.h"
+#include "agent/types/outside/samba_shares.h"
 
 namespace hapair::cli::outside {
 namespace {
 
-constexpr const char* kUserShares = "/var/lib/samba/usershares";
-
-struct NodeShare {
-  std::string file;
-  std::string name;
-  ConfigLine lines;
-  std::string path{};
-  bool available = true;
-  bool printable = false;
-  bool has_include = false;  // which may begin further shares
-};
-
 // A path with a variable can lead to any folder below its fixed part.
-std::string fixed_part_of(std::string path) {
-  std::erase(path, '"');
+std::string fixed_part_of(const std::string& path) {
   return path.contains('%') ? path.substr(0, path.rfind('/', path.find('%')) + 1) : path;
 }
 
-bool is_switched_off(const std::string& value) {
-  return std::set<std::string>{"no", "false", "off", "0"}.contains(in_lower_case(value));
-}
-
-void take_share_setting(const ConfigLine& line, NodeShare& share, std::vector<std::string>& included) {
-  const std::size_t equals = line.text.find('=');
-  if (equals == std::string::npos) return;
-  std::string key = in_lower_case(line.text.substr(0, equals));
-  std::erase_if(key, [](char letter) { return letter == ' ' || letter == '\t'; });
-  const std::string value(trimmed(line.text.substr(equals + 1)));
-  share.lines.last = line.last;
-  if (key == "path" || key == "directory") share.path = value;
-  if (key == "available") share.available = !is_switched_off(value);
-  if (key == "printable" || key == "printok") share.printable = !is_switched_off(value);
-  if (key != "include") return;
-  share.has_include = true;
-  if (value.starts_with('/') && std::ranges::count(included, value) == 0) included.push_back(value);
-}
-
-void read_node_shares(const std::string& file, std::vector<std::string>& included, std::vector<NodeShare>& shares) {
-  NodeShare share{file, "global", {}};
-  for (const ConfigLine& line : continued_lines(settings_in(file), "#;")) {
-    if (line.text.starts_with('[')) {
-      shares.push_back(std::move(share));
-      share = {file, std::string(trimmed(line.text.substr(1, line.text.find(']') - 1))), line};
-    } else {
-      take_share_setting(line, share, included);
-    }
+// Only local users count, because a directory service may not answer. System accounts do not log in to Samba.
+Owner owner_of_a_home(NodeScan& scan) {
+  constexpr unsigned kFirstUser = 1000;
+  constexpr unsigned kNobody = 65534;
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen("/etc/passwd", "re"), std::fclose);
+  std::array<char, 4096> buffer{};
+  passwd entry{};
+  for (passwd* user = nullptr; file && ::fgetpwent_r(file.get(), &entry, buffer.data(), buffer.size(), &user) == 0;) {
+    if (user->pw_uid < kFirstUser || user->pw_uid == kNobody || user->pw_dir[0] != '/') continue;
+    if (const Owner owner = scan.owner_of_folder(user->pw_dir)) return owner;
   }
-  shares.push_back(std::move(share));
+  return std::nullopt;
 }
 
-// `net usershare` and ZFS's sharesmb write a file for each share.
-void add_user_shares(std::vector<NodeShare>& shares) {
-  std::vector<std::string> ignored;
-  for (const std::string& name : names_in(kUserShares)) {
-    NodeShare share{fmt::format("{}/{}", kUserShares, name), name, {}};
-    for (const ConfigLine& line : plain_lines(settings_in(share.file))) take_share_setting(line, share, ignored);
-    shares.push_back(std::move(share));
-  }
-}
+struct Reach {
+  Owner owner{};
+  bool inside = false;  // it serves nothing else
+  std::string what{};
+};
 
-std::vector<NodeShare> node_shares() {
-  std::vector<std::string> included{"/etc/samba/smb.conf"};
-  std::vector<NodeShare> shares;
-  for (std::size_t i = 0; i < included.size(); ++i) read_node_shares(std::string(included[i]), included, shares);
-  add_user_shares(shares);
-  std::erase_if(shares, [](const NodeShare& share) {
-    return !share.available || share.printable || !fixed_part_of(share.path).starts_with('/') ||
-           in_lower_case(share.name) == "global";
-  });
-  return shares;
+Reach reach_of(NodeScan& scan, const NodeShare& share) {
+  if (share.path.starts_with("%H")) return {owner_of_a_home(scan), false, "home folders on the pool"};
+  const std::string folder = fixed_part_of(share.path);
+  if (!folder.starts_with('/')) return {};
+  if (const Owner inside = scan.owner_of_folder(folder)) return {inside, true, share.path};
+  if (share.path.contains('%')) return {};
+  return {scan.owner_of_folder_below(folder), false, share.path + " and the pool below it"};
 }
 
 bool node_samba_runs() {
@@ -94,7 +60,9 @@ std::string manual_share_remedy(const NodeScan& scan, const NodeShare& share, bo
   if (!inside) return "share only folders beside the pool's, and run: systemctl try-restart smbd";
   if (std::ranges::any_of(scan.resources(), includes_it))
     return "a pool includes that file too, so take it out of this node's Samba, or run: systemctl disable --now smbd";
-  return share.has_include ? "remove the share, and run: systemctl try-restart smbd" : "";
+  if (!share.copied_by.empty())
+    return fmt::format("give [{}] its own settings instead of copy, and then run: hapair prepare", share.copied_by);
+  return share.scattered ? "remove the share, and run: systemctl try-restart smbd" : "";
 }
 
 }  // namespace
@@ -103,17 +71,14 @@ void scan_samba(NodeScan& scan) {
   const bool runs = node_samba_runs();
   if (!runs && units_starting("smbd.service").empty()) return;
   for (const NodeShare& share : node_shares()) {
-    const Owner inside = scan.owner_of_folder(fixed_part_of(share.path));
-    const Owner owner =
-        inside || share.path.contains('%') ? inside : scan.owner_of_folder_below(fixed_part_of(share.path));
+    const auto [owner, inside, what] = reach_of(scan, share);
     if (!owner || scan.pool_runs(owner->pool, {"smbd.service", "smb.service", "CTDB", "smb-share"})) continue;
-    Finding finding{
-        *owner,
-        fmt::format("the share [{}] in {} serves {}{} from this node's own Samba, which bypasses the pool's "
-                    "clients and delays its moves",
-                    share.name, share.file, share.path, inside ? "" : " and the pool below it"),
-        commenting_out(share.file, share.lines.first, share.lines.last),
-        manual_share_remedy(scan, share, inside.has_value())};
+    Finding finding{*owner,
+                    fmt::format("the share [{}] in {} serves {} from this node's own Samba, which bypasses the pool's "
+                                "clients and delays its moves",
+                                share.name, share.file, what),
+                    commenting_out(share.file, share.lines.first, share.lines.last),
+                    manual_share_remedy(scan, share, inside)};
     if (runs) {
       finding.repair.withdrawals.push_back(
           {.what = "reload this node's Samba", .command = {"smbcontrol", "smbd", "reload-config"}});

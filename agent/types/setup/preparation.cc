@@ -20,8 +20,12 @@ std::expected<void, std::string> run_preparation(const PreparationStep& step) {
     std::error_code ignored;
     std::filesystem::create_directories(std::filesystem::path(step.file).parent_path(), ignored);
     struct stat old{};
-    const unsigned mode = ::stat(step.file.c_str(), &old) == 0 ? step.mode & old.st_mode : step.mode;
-    return replace_file(step.file, step.content, Durability::on_disk, mode);
+    const bool exists = ::stat(step.file.c_str(), &old) == 0;
+    auto done =
+        replace_file(step.file, step.content, Durability::on_disk, exists ? step.mode & old.st_mode : step.mode);
+    if (done && exists && ::chown(step.file.c_str(), old.st_uid, old.st_gid) != 0)
+      return std::unexpected(errno_text(step.file));
+    return done;
   }
   if (agent::program_named(step.command.front()).empty())
     return std::unexpected(step.command.front() + " is not installed");
