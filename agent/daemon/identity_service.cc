@@ -14,11 +14,6 @@
 #include "ccm/base/replace_file.h"
 
 namespace hapair::agent {
-namespace {
-
-constexpr const char* kStorageRecordFile = "storage";
-
-}  // namespace
 
 IdentityService::IdentityService(sd_event* loop, ProcessRunner& runner, const AgentConfig& config, Outputs outputs)
     : loop_(loop),

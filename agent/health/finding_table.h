@@ -174,6 +174,8 @@ inline constexpr auto kRows = std::to_array<FindingKind>({
      "{node} cannot serve {pool}: {detail}", "{advice}"},
     {"wrong-storage", "pool", critical, node, blocks, kMove | kStart, repair,
      "{node} cannot serve {pool}: {detail}", "{advice}"},
+    {"serves-other-storage", "pool", critical, node, blocks, kMove | kStart, repair,
+     "{node} serves {pool} from other storage than the recorded one: {detail}", "stop the pool; {advice}"},
     {"cannot-start-again", "pool", warning, node, none, kMove, repair,
      "{node} could not start {pool} again: {detail}", "{advice}"},
     {"readiness-gap", "readiness", warning, node, endangers, kNothing, repair,

@@ -124,7 +124,10 @@ void check_own_pool(const StatusReply& status, const PoolStatus& pool, const std
   const std::string& node = status.node();
   PoolFindings found(status, pool, true, details);
   for (const ReadinessGap& gap : gaps | std::views::take(kMostOfOneKind)) {
-    if (gap.blocks) {
+    if (wrong_storage && pool.state() == PoolState::serving) {
+      details.add("serves-other-storage", node,
+                  {.pool = pool.name(), .detail = gap.text, .advice = {remedy_of(gap, node)}});
+    } else if (gap.blocks) {
       found.unready(gap.text, remedy_of(gap, node),
                     wrong_storage ? FindingCode("wrong-storage") : FindingCode("cannot-serve"));
     } else {

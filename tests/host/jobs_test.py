@@ -302,6 +302,22 @@ class Restore(Jobs):
         self.pair.shell("alpha", f"cd /run; hapair backup pair.backup {' '.join(self.pair.via)}; test -s pair.backup")
         self.assertIn("not a regular file", self.hapair("alpha", "backup", "/dev/stdout", status=1).stderr)
 
+    def test_restored_servers_start_only_the_recorded_storage(self):
+        self.set_up_pair()
+        self.wait_ok()
+        backup = str(self.pair.folder / "pair.backup")
+        self.hapair("alpha", "backup", backup)
+        self.pair.disk("other")
+        self.renew_servers()
+        for node in NUMBERS:
+            self.pair.shell(node, "ln -sf $(readlink /run/disks/other) /run/disks/pool-a")
+        self.pair.run("alpha", "hapair", "restore", backup, "--yes", *self.pair.via)
+        for node in NUMBERS:
+            self.assertIn("accept-storage pool-a", self.pair.run(node, "hapair", "health").stdout)
+            self.assertNotIn("/var/lib/pool-a", self.pair.shell(node, "cat /proc/mounts"))
+        self.pair.shell("alpha", "hapair pool accept-storage pool-a")
+        self.wait_ok()
+
     def test_a_server_in_use_is_never_changed(self):
         for node in NUMBERS:
             self.pair.shell(node, "mkdir /etc/hapair; umask 077; echo old >/etc/hapair/bmc")
@@ -381,7 +397,7 @@ class Restore(Jobs):
         self.pair.shell("alpha", "echo data >/var/lib/pool-a/file; sync /var/lib/pool-a/file /var/lib/pool-a")
         backup, text = str(self.pair.folder / "pair.backup"), self.text("alpha")
         self.assertIn("is not a backup", self.hapair("beta", "backup", FILE, status=1).stderr)
-        self.assertEqual(len(json.loads(self.hapair("beta", "backup", backup, "--json").stdout)["files"]), 6)
+        self.assertEqual(len(json.loads(self.hapair("beta", "backup", backup, "--json").stdout)["files"]), 8)
         self.assertEqual(os.stat(backup).st_mode & 0o777, 0o600)
         self.edit("alpha", '"pair":', ' "pair":')
         self.assertIn("hapair join", self.hapair("beta", "restore", backup, "--yes", status=1).stderr)

@@ -3,6 +3,7 @@
 usage: storage_record_test.py BUILD_FOLDER [TEST...]"""
 
 import signal
+import json
 import subprocess
 import sys
 import unittest
@@ -58,6 +59,17 @@ class Names(unittest.TestCase):
         self.new_disk("second")
         self.must("alpha", "pool", "start", "pool-a")
         self.wait_refusal("alpha", second)
+
+    def test_storage_that_changes_under_its_server_is_critical_when_maintenance_ends(self):
+        def findings():
+            return json.loads(self.pair.hapair("alpha", "health", "--json").stdout).get("findings", [])
+        disk = self.new_disk("data")
+        self.serve(disk)
+        self.must("alpha", "maintenance", "on", "--reason", "repair")
+        self.new_disk("data")
+        self.must("alpha", "maintenance", "off")
+        self.pair.wait("health is critical", lambda: ("serves-other-storage", "critical") in [
+            (each["code"], each["level"]) for each in findings()])
 
     def take_over_with_new_name(self, disk):
         self.name_disks("beta", disk)

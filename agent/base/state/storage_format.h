@@ -10,6 +10,7 @@
 
 namespace hapair::agent {
 
+inline constexpr const char* kStorageRecordFile = "storage";  // in state_dir
 inline constexpr std::size_t kMaxStorageRecordBytes = std::size_t{8} << 20U;
 
 std::string encode_storage_records(const StorageRecordSet& records);

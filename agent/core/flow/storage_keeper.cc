@@ -43,7 +43,7 @@ void StorageKeeper::on_identified(Instant now, const StorageIdentified& result) 
   if (const auto decision = std::exchange(entries_[pool].accepting, std::nullopt)) {
     const std::string problem = accept_problem(pool, look);
     if (problem.empty()) records_.put(pool, accepted(pool, look.seen), true);
-    out_.log(now, pool, *decision, msg::AcceptEnded{problem});
+    out_.log(now, pool, *decision, msg::AcceptEnded{problem, heartbeat::answers(view_.partner.verdict())});
   } else if (look.record != records_.summary(pool).digest) {
     return;
   } else if (look.served && view_.pools[pool].in(PoolState::serving) && look.problem.empty()) {
@@ -148,13 +148,15 @@ void StorageKeeper::on_partner_silent() {
     entries_[i].hurried |= view_.config.pools[i].reserves_disks && !view_.pools[i].held_here();
 }
 
-// Changes with everything that a comparison rests on, except a layer's members and generation.
+// Changes with everything that a comparison rests on, except a layer's members and generation. Operators change
+// disks during maintenance, so its end counts too.
 std::uint64_t StorageKeeper::basis(PoolIndex pool) const {
   FieldHash hash;
   hash.add_number(view_.config.pools[pool].storage_digest);
   hash.add_number(records_.summary(pool).identity);
   hash.add_number(records_.of(pool).lost ? 1 : 0);
   hash.add_number(view_.partner.configuration_differs(pool) ? 1 : 0);
+  hash.add_number(view_.inhibitions.any_maintenance() || view_.inhibitions.in_maintenance(pool) ? 1 : 0);
   return hash.value();
 }
 

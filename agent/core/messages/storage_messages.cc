@@ -90,6 +90,13 @@ std::string CannotAccept::render(const Names& names) const {
 }
 
 Message AcceptEnded::render(const Names& names) const {
+  if (problem.empty() && !partner_answers) {
+    return {
+        Severity::warning, event_kind::kStorageAccepted,
+        fmt::format("the storage that {} sees is now recorded for {}. Hide the old storage from {}, which expects it "
+                    "until the nodes are in contact again",
+                    names.self, names.pool, names.partner)};
+  }
   if (problem.empty()) {
     return {Severity::notice, event_kind::kStorageAccepted,
             fmt::format("the storage that {} sees is now recorded for {}", names.self, names.pool)};

@@ -50,6 +50,7 @@ struct CannotAccept {
 
 struct AcceptEnded {
   std::string_view problem{};  // empty: it is accepted
+  bool partner_answers = true;
   [[nodiscard]] Message render(const Names& names) const;
 };
 

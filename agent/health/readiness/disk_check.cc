@@ -72,7 +72,7 @@ void DiskCheck::check_same_disk(const Need& need) {
   const auto device = BlockDevice::at(need.name);
   if (device && are_other_disks(shared_identity(*device), need.detail))
     rehearsal_.add({true, need.name + " is another disk than the one that the partner serves",
-                    "use a disk that both nodes share, under a name from /dev/disk/by-id"});
+                    "find out which node has the right disk, and give it to both under one name from /dev/disk/by-id"});
 }
 
 void DiskCheck::check_members(const StorageLayer& layer, const Need& need) {

@@ -132,8 +132,9 @@ class Filesystem final : public ResourceType {
                                        {"CRM_meta_nested", nested ? "yes" : ""}});
     const std::string device = resource.parameter("device");
     if (rehearsal.differs("UUID of " + device, uuid))
-      rehearsal.add({true, device + " has another file system than the one that the partner serves",
-                     "use a disk that both nodes share, under a name from /dev/disk/by-id"});
+      rehearsal.add(
+          {true, device + " has another file system than the one that the partner serves",
+           "find out which node has the right disk, and give it to both under one name from /dev/disk/by-id"});
   }
 };
 

@@ -7,6 +7,7 @@
 #include <array>
 #include <set>
 #include "agent/base/os/run_to_end.h"
+#include "agent/base/state/storage_format.h"
 #include "agent/config/named_files.h"
 #include "agent/rules/disk_record.h"
 #include "agent/types/setup/type_setup.h"
@@ -87,6 +88,7 @@ std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfi
   std::set<std::string> paths = agent::named_paths(config);
   paths.insert(needed.begin(), needed.end());
   paths.insert(agent::disk_record_path(config));
+  paths.insert(config.state_dir + "/" + agent::kStorageRecordFile);
   for (const std::string& path : paths) collect_file(path, needed.contains(path), files);
   return files;
 }
