@@ -37,7 +37,9 @@ void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& 
 void Silence::on_step(Instant now, std::optional<Instant> due) {
   // A stall during a recovery does not extend it, so an overloaded node still acts.
   if (due && now - *due > kStall && *due > recovered_at_) recovered_at_ = now + kRecovery;
-  if (due && now > *due && *due > queue_drained_at_) queue_drained_at_ = now + kQueueDrain;
+  // I/O that was under way has lost as much time as this node.
+  if (due && now > *due && *due > queue_drained_at_)
+    queue_drained_at_ = now + std::clamp(now - *due, kQueueDrain, kStall);
 }
 
 bool Silence::restart(Instant now) {
