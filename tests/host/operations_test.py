@@ -178,7 +178,9 @@ class Commands(Local):
         self.run_on("alpha", "pool maintenance pool-a off")
         self.pair.wait("alpha reports it", lambda: "without hapair" in self.pair.hapair("alpha", "health").stdout)
         # Both the probe and the release check find it, in either order.
-        self.assertRegex(self.run_on("alpha", "pool stop pool-a --wait", 1), "(runs|in use) on beta without hapair")
+        # The partner's fault flag can arrive before the report that names the resource.
+        self.assertRegex(self.run_on("alpha", "pool stop pool-a --wait", 1),
+                         "((runs|in use) on beta|beta runs a resource) without hapair")
 
     def test_a_pool_that_the_partner_lacks_stays_here_and_leaves_no_settings(self):
         def set_second_pool(node, present):

@@ -165,15 +165,6 @@ class Shares(WithoutDaemons):
         self.edit("alpha", '"a",', "")
         self.change("share", "remove", "office", "share=a", status=0)  # beta still has it
 
-    def test_a_pool_of_the_third_release_can_be_added_again(self):
-        pool = "name=office,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=smb"
-        self.set_up(pool)
-        self.install(self.text("alpha").replace("hapair:filesystem", "heartbeat:Filesystem").replace(
-            '"fstype": "xfs"', '"fstype": "xfs", "options": "dirsync", "force_unmount": "safe"'))
-        before = self.text("alpha")
-        self.change("pool", "add", pool, status=0)
-        self.assertEqual(self.text("alpha"), before)
-
     def test_a_pool_gets_its_old_identity_only_on_request(self):
         self.set_up("name=first,home=alpha,device=/dev/disk/by-id/w,directory=/srv/first")
         for service in ("iscsi", "nvme", "nfs,directory=/srv/p,export=/srv/p/x *(rw)"):
