@@ -1,5 +1,4 @@
-#include "agent/config/forecast_mains.h"
-
+// The outcomes of a loss of mains power.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -7,17 +6,18 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/forecast_facts.h"
+#include "agent/config/forecast_outcomes.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
 #include "agent/core/partner/last_contact.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
 
-namespace hapair::agent {
+namespace hapair::agent::outcomes {
 namespace {
 
 // A preemption permits only the reserved pools. Pools on DRBD have a row of their own.
-void add_unreserved_pools(const AgentConfig& config, Forecast& row) {
+void add_unreserved_pools(const AgentConfig& config, FailureOutcome& row) {
   if (std::ranges::all_of(config.pools, is_reserved) || std::ranges::any_of(config.fencing.devices, names_outlet))
     return;
   row.outcome += "; pools without reserved disks wait for hapair confirm-down";
@@ -43,10 +43,9 @@ std::string proof_when_alone(const AgentConfig& config, bool power_is_read) {
 
 }  // namespace
 
-Forecast mains_lost(const AgentConfig& config) {
+FailureOutcome mains_lost(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
-  Forecast row{FailureKind::mains_lost, partner + " loses mains power, and its BMC with it",
-               fmt::format("there is no takeover until you run here: hapair confirm-down {}", partner), false};
+  FailureOutcome row{fmt::format("there is no takeover until you run here: hapair confirm-down {}", partner), false};
   if (!config.takeover.automatic) return row;
   const auto device = std::ranges::find_if(config.fencing.devices, outlasts_mains);
   const auto wait = lease_wait(config);
@@ -61,28 +60,24 @@ Forecast mains_lost(const AgentConfig& config) {
   return row;
 }
 
-Forecast both_lose_power(const AgentConfig& config) {
+FailureOutcome both_lose_power(const AgentConfig& config) {
   const std::string partner = config.pair.partner.text();
   const std::string proof = proof_when_alone(config, reads_power(config));
   const std::string wait = proof.empty() ? "serves nothing until the other answers; if the other stays down"
                                          : fmt::format("waits {} for the other, then takes over {}; otherwise",
                                                        forecast_time(LastContact::kPartnerWait), proof);
-  return {FailureKind::both_lose_power, fmt::format("{} and {} lose power together", config.pair.node.view(), partner),
-          fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
+  return {fmt::format("the first node to boot {}, run {}hapair confirm-down {}", wait,
                       device_names(config).empty() ? "" : "hapair takeover here, which fences it, or ", partner),
           true};
 }
 
 // An outlet reads "on" although the server behind it is dead.
-Forecast returns_alone(const AgentConfig& config) {
+FailureOutcome returns_alone(const AgentConfig& config) {
   const std::string proof = proof_when_alone(config, false);
-  return {FailureKind::returns_alone,
-          fmt::format("{} boots while {} stays down{}", config.pair.node.view(), config.pair.partner.view(),
-                      reads_power(config) ? ", and its BMC too" : ""),
-          proof.empty()
+  return {proof.empty()
               ? "nothing is served, because this node cannot tell that from a split"
               : fmt::format("it waits {}, then takes over {}", forecast_time(LastContact::kPartnerWait), proof),
           !proof.empty()};
 }
 
-}  // namespace hapair::agent
+}  // namespace hapair::agent::outcomes

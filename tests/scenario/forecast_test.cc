@@ -158,17 +158,14 @@ std::string compare(const WorldOptions& options, const agent::Forecast& row, con
     world.advance(kStep);
     served = all_served(world, injection.pools);
   }
-  const auto says = [&row](std::string_view words) { return row.outcome.contains(words); };
   if (!world.violations().empty()) return world.violations().front();
   if (row.by_itself && !served) return "a pool needs an operator\n" + world.describe();
   if (!row.by_itself && served && injection.operator_means_down) return std::string(kNoOperator);
-  if ((says("neither is fenced") || says("neither node is fenced") ||
-       (says("without fencing") && !says("until then it is treated as down"))) &&
-      row.kind != FailureKind::all_links_lost && was_logged(world, "fence-confirmed"))
+  using enum agent::Assurance;
+  if ((row.assures == no_fence || row.assures == undisturbed) && was_logged(world, "fence-confirmed"))
     return "a node is fenced";
-  if ((says("both nodes keep serving") || says("service is not affected")) && was_logged(world, "permit"))
-    return "a pool moves";
-  if (says("it stays off") && world.power_losses(partner) > 0 && !options.watchdog && world.powered(partner))
+  if ((row.assures == no_move || row.assures == undisturbed) && was_logged(world, "permit")) return "a pool moves";
+  if (row.assures == stays_off && world.power_losses(partner) > 0 && !options.watchdog && world.powered(partner))
     return "it is switched on";
   return {};
 }
