@@ -18,6 +18,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/drill_config.h"
+#include "agent/core/model/transitions.h"
 #include "agent/tools/client/length.h"
 #include "agent/tools/drills/archive.h"
 #include "agent/tools/drills/catalogue.h"
@@ -31,6 +32,7 @@
 #include "agent/tools/drills/report.h"
 #include "agent/tools/drills/setting.h"
 #include "agent/tools/render/answer.h"
+#include "ccm/base/enum_text.h"
 #include "ccm/version/version.h"
 
 namespace hapair::drills {
@@ -372,12 +374,10 @@ class Drill {
       if (tries_.empty() || tries_.back().ok) return pump_for(lasts_ == Duration{} ? kSettling : lasts_);
     }
   }
-  [[nodiscard]] bool serves_partners_pools(const Json& status) const {
-    if (!status.is_object()) return false;
-    const Json pools = status.value("pools", Json::array());
-    return std::all_of(pools.begin(), pools.end(), [this](const Json& pool) {
-      return pool.value("home", std::string()) != partner_ || pool.value("state", std::string()) == "serving";
-    });
+  [[nodiscard]] bool serves_partners_pools(const std::optional<Status>& status) const {
+    return status && std::ranges::all_of(status->pools(), [this](const control::v1::PoolStatus& pool) {
+             return pool.home() != partner_ || pool.state() == agent::PoolState::serving;
+           });
   }
 
   void undo() {

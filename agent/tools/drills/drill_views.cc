@@ -57,7 +57,7 @@ Exit plan(const Common& common, const std::string& name) {
   const PairView view = observe_pair(common, setting->drills);
   auto points = readiness(**fault, setting->config, view);
   points.push_back(no_other(setting->config.pair.run_dir));
-  if (!view.there.is_null()) points.push_back(would_make(**fault, *setting));
+  if (view.there) points.push_back(would_make(**fault, *setting));
   const Plan plan = plan_of(**fault, setting->config, points);
   if (common.json) {
     cli::print_json(plan_json(plan));

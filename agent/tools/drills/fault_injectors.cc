@@ -264,10 +264,10 @@ class PowerInjector final : public FaultInjector {
     const Instant until = clock.now() + kSwitchOnTimeout;
     std::string silence;
     while (true) {
-      const cli::Json status = status_here(common_, silence);
-      if (status.is_object() && !may_be_fencing(status)) break;
+      const std::optional<Status> status = status_here(common_, silence);
+      if (status && !may_be_fencing(*status)) break;
       // Switch the partner on even if hapaird does not answer.
-      if (!status.is_object() && clock.now() >= until - kSwitchOnTimeout + kSilenceTimeout) break;
+      if (!status && clock.now() >= until - kSwitchOnTimeout + kSilenceTimeout) break;
       if (clock.now() >= until) return std::unexpected(std::string("fencing of the partner is still in progress"));
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }

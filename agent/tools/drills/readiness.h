@@ -1,12 +1,13 @@
 // Decides from both nodes' status whether the pair can survive a drill now. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "agent/config/agent_config.h"
 #include "agent/tools/drills/catalogue.h"
-#include "agent/tools/render/json.h"
+#include "proto/control.pb.h"
 
 namespace hapair::drills {
 
@@ -15,11 +16,12 @@ struct Point {
   std::string missing;  // what is wrong, and the remedy; empty if it holds
 };
 
-// `here` and `there` are `hapair status --json` of the observer and its partner. If one does not answer, it is null and
-// `silence` says why.
+using Status = control::v1::StatusReply;
+
+// The status of the observer and of its partner. If one does not answer, `silence` says why.
 struct PairView {
-  cli::Json here;
-  cli::Json there;
+  std::optional<Status> here;
+  std::optional<Status> there;
   std::string silence;
 };
 

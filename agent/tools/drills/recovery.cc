@@ -3,15 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
-#include <string_view>
 #include <thread>
 #include <utility>
 #include <vector>
 
 #include "agent/core/model/moving.h"
 #include "agent/core/model/transitions.h"
-#include "agent/tools/drills/json_fields.h"
 #include "agent/tools/drills/setting.h"
 #include "ccm/base/enum_text.h"
 #include "heartbeat/verdict.h"
@@ -19,17 +16,13 @@
 namespace hapair::drills {
 namespace {
 
-using cli::Json;
+using control::v1::PoolStatus;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr Duration kRecoveryPoll = milliseconds(500);
 constexpr Duration kLate = seconds(5);  // an automatic giveback is overdue after this
 constexpr Duration kPowerOnTimeout = seconds(10);
-
-bool is_one_of(const std::string& state, std::initializer_list<std::string_view> states) {
-  return std::ranges::find(states, state) != states.end();
-}
 
 std::expected<void, std::string> ask_for_giveback(const cli::Common& common, const std::vector<std::string>& pools) {
   control::v1::Request request;
@@ -42,10 +35,10 @@ std::expected<void, std::string> ask_for_giveback(const cli::Common& common, con
 
 }  // namespace
 
-bool may_be_fencing(const Json& status) {
-  const Json pools = status.is_object() ? status.value("pools", Json::array()) : Json::array();
-  return std::ranges::any_of(pools,
-                             [](const Json& pool) { return is_one_of(text(pool, "state"), {"claiming", "fencing"}); });
+bool may_be_fencing(const Status& status) {
+  return std::ranges::any_of(status.pools(), [](const PoolStatus& pool) {
+    return pool.state() == agent::PoolState::claiming || pool.state() == agent::PoolState::fencing;
+  });
 }
 
 Recovery::Recovery(const cli::Common& common, const agent::AgentConfig& config, Instant since, bool owes_power,
@@ -63,44 +56,41 @@ bool Recovery::look() {
   if (now < next_) return false;
   next_ = now + kRecoveryPoll;
   std::string silence;
-  const Json status = status_here(common_, silence);
-  if (!status.is_object()) {
+  const std::optional<Status> status = status_here(common_, silence);
+  if (!status) {
     if (!silent_since_) silent_since_ = now;
-    if (owes_power_ && now - *silent_since_ >= kSilenceTimeout) give_power(Json::object());
+    if (owes_power_ && now - *silent_since_ >= kSilenceTimeout) give_power({});
     return false;
   }
   silent_since_.reset();
-  if (!status.value("inhibitions", Json::array()).empty()) return true;
-  const Json partner = status.value("partner_status", Json::object());
-  if (!partner.is_object() || text(partner, "verdict") != heartbeat::Verdict::alive) {
+  if (!status->inhibitions().empty()) return true;
+  if (status->partner_status().verdict() != heartbeat::Verdict::alive) {
     alive_since_.reset();
-    if (!may_be_fencing(status)) give_power(status);
+    if (!may_be_fencing(*status)) give_power(status->last_fence());
     return false;
   }
   if (!alive_since_) alive_since_ = now;
-  const Json pools = status.value("pools", Json::array());
-  const bool at_home = std::ranges::all_of(
-      pools, [this](const Json& pool) { return text(pool, "home") != partner_ || text(pool, "state") == "elsewhere"; });
-  if (!at_home && now - *alive_since_ >= goes_by_itself_) send_home(pools);
+  const bool at_home = std::ranges::all_of(status->pools(), [this](const PoolStatus& pool) {
+    return pool.home() != partner_ || pool.state() == agent::PoolState::elsewhere;
+  });
+  if (!at_home && now - *alive_since_ >= goes_by_itself_) send_home(*status);
   return at_home;
 }
 
-void Recovery::give_power(const Json& status) {
-  const Json fence = status.value("last_fence", Json::object());
-  const std::int64_t fenced_ns = fence.is_object() ? fence.value("when_ns", std::int64_t{0}) : 0;
-  const bool fenced = fenced_ns > fence_seen_ns_ && text(fence, "result") == "confirmed";
+void Recovery::give_power(const control::v1::FenceStatus& fence) {
+  const bool fenced = fence.when_ns() > fence_seen_ns_ && fence.result() == agent::FenceResult::confirmed;
   if ((!owes_power_ && !fenced) || !power_.reachable()) return;
   const auto done = power_.on_again(kPowerOnTimeout);
   if (!done) return;  // retried at the next call
   owes_power_ = false;
-  fence_seen_ns_ = std::max(fence_seen_ns_, fenced_ns);
+  fence_seen_ns_ = std::max(fence_seen_ns_, fence.when_ns());
   if (*done) notify_(fmt::format("{} was powered on again", partner_));
 }
 
-void Recovery::send_home(const Json& pools) {
-  for (const Json& pool : pools) {
-    const std::string name = text(pool, "name");
-    if (text(pool, "home") != partner_ || text(pool, "state") != "serving" || !asked_.insert(name).second) continue;
+void Recovery::send_home(const Status& status) {
+  for (const PoolStatus& pool : status.pools()) {
+    const std::string& name = pool.name();
+    if (pool.home() != partner_ || pool.state() != agent::PoolState::serving || !asked_.insert(name).second) continue;
     const auto asked = ask_for_giveback(common_, {name});
     notify_(fmt::format("{} was not given back automatically: {}", name, asked ? "giveback requested" : asked.error()));
   }
@@ -117,14 +107,14 @@ std::expected<void, std::string> send_pools_home(const cli::Common& common, cons
   const Instant until = clock.now() + wait_limit;
   while (true) {
     std::string silence;
-    const Json status = status_here(common, silence);
+    const std::optional<Status> status = status_here(common, silence);
     std::vector<std::string> served;
-    bool comes = !status.is_object();
-    for (const Json& pool : comes ? Json::array() : status.value("pools", Json::array())) {
-      const std::string state = text(pool, "state");
-      if (text(pool, "home") != partner) continue;
-      if (state == agent::PoolState::serving) served.push_back(text(pool, "name"));
-      comes |= agent::is_arriving(state);
+    bool comes = !status;
+    for (int i = 0; status && i < status->pools_size(); ++i) {
+      const PoolStatus& pool = status->pools(i);
+      if (pool.home() != partner) continue;
+      if (pool.state() == agent::PoolState::serving) served.push_back(pool.name());
+      comes |= agent::is_arriving(pool.state());
     }
     if (!comes && served.empty()) return {};
     if (!comes) return ask_for_giveback(common, served);

@@ -15,13 +15,13 @@
 #include "agent/config/agent_config.h"
 #include "agent/tools/client/contact.h"
 #include "agent/tools/drills/partner_power.h"
-#include "agent/tools/render/json.h"
+#include "agent/tools/drills/readiness.h"
 #include "ccm/base/time.h"
 
 namespace hapair::drills {
 
 // True if hapaird's status shows a claim, so that a fence may be in progress.
-bool may_be_fencing(const cli::Json& status);
+bool may_be_fencing(const Status& status);
 // If hapaird does not answer, assume for this long that it may still be fencing.
 inline constexpr Duration kSilenceTimeout = std::chrono::seconds(15);
 
@@ -39,8 +39,8 @@ class Recovery {
   void until_well(Duration wait_limit);
 
  private:
-  void give_power(const cli::Json& status);
-  void send_home(const cli::Json& pools);
+  void give_power(const control::v1::FenceStatus& fence);
+  void send_home(const Status& status);
 
   cli::Common common_;
   std::string partner_;

@@ -1,16 +1,34 @@
 #include "agent/tools/drills/setting.h"
 
 #include <fmt/core.h>
+#include <google/protobuf/util/json_util.h>
 
 #include <utility>
 
 #include "agent/base/os/run_to_end.h"
+#include "agent/tools/render/json.h"
 
 namespace hapair::drills {
 
 using cli::Common;
 using cli::Exit;
 using cli::Json;
+
+namespace {
+
+// `json` is the output of `hapair status --json`. Its counters are not in Protobuf's own format, and no drill needs
+// them.
+std::optional<Status> status_in(Json json) {
+  if (!json.is_object() || json.contains("error")) return std::nullopt;
+  for (const char* counters : {"ccm", "control", "tally"}) json.erase(counters);
+  google::protobuf::util::JsonParseOptions options;
+  options.ignore_unknown_fields = true;
+  Status status;
+  if (!google::protobuf::util::JsonStringToMessage(json.dump(), &status, options).ok()) return std::nullopt;
+  return status;
+}
+
+}  // namespace
 
 std::expected<Setting, cli::Failure> load(const Common& common) {
   auto config = agent::load_agent_config(common.config);
@@ -37,26 +55,25 @@ std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vecto
   return words;
 }
 
-Json status_here(const Common& common, std::string& silence) {
+std::optional<Status> status_here(const Common& common, std::string& silence) {
   control::v1::Request request;
   request.mutable_status();
   const auto reply = cli::ask(common, request);
-  if (reply) return cli::json_of(reply->status());
+  if (reply) return reply->status();
   silence = reply.error().text;
-  return nullptr;
+  return std::nullopt;
 }
 
 PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
   const auto ran = agent::run_attached(on_partner(drills, {"hapair", "status", "--json"}), kPartnerTimeout);
-  Json there = Json::parse(ran.out, nullptr, false);
-  if (there.is_object() && !there.contains("error")) {
-    view.there = std::move(there);
-  } else if (view.here.is_object()) {
+  const Json there = Json::parse(ran.out, nullptr, false);
+  view.there = status_in(there);
+  if (view.here && !view.there) {
     using End = agent::ProcessResult::End;
     view.silence = ran.end == End::could_not_start ? ran.reason
-                   : there.is_object()             ? there.value("error", std::string())
+                   : there.is_object()             ? there.value("error", "its status cannot be read")
                    : ran.end == End::timed_out ? fmt::format("no answer within {:.0f} s", ms_of(kPartnerTimeout) / 1000)
                                                : "running hapair status through ssh or drills.partner_command failed";
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,7 +11,6 @@
 #include "agent/tools/client/contact.h"
 #include "agent/tools/drills/catalogue.h"
 #include "agent/tools/drills/readiness.h"
-#include "agent/tools/render/json.h"
 
 namespace hapair::drills {
 
@@ -26,8 +26,8 @@ std::expected<const Fault*, cli::Failure> find_fault(const std::string& name);
 
 // The command that runs `words` on the partner.
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
-// Returns hapaird's status. If it does not answer, returns null and sets `silence` to the reason.
-cli::Json status_here(const cli::Common& common, std::string& silence);
+// Returns hapaird's status. If it does not answer, returns nothing and sets `silence` to the reason.
+std::optional<Status> status_here(const cli::Common& common, std::string& silence);
 PairView observe_pair(const cli::Common& common, const agent::DrillConfig& drills);
 
 }  // namespace hapair::drills

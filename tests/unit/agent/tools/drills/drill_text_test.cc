@@ -56,7 +56,7 @@ TEST_F(APairForDrills, AllowsForTheStallTimeoutOfAnOverloadedNode) {
 TEST_F(APairForDrills, PlansATakeoverStepByStepAndSaysWhatIsMissing) {
   const auto config = configured();
   const Fault& fault = *fault_named("power-off");
-  view_.there = nullptr;
+  view_.there.reset();
   view_.silence = "no route to host";
   const std::string text = plan_text(plan_of(fault, config, readiness(fault, config, view_)));
   EXPECT_THAT(text, HasSubstr("partner state unreachable after 60 ms"));

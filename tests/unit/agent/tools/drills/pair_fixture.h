@@ -24,22 +24,19 @@ class APairForDrills : public agent::AgentConfigFile {
     EXPECT_TRUE(loaded) << testing::PrintToString(loaded.error().lines());
     return std::move(*loaded);
   }
-  static cli::Json status_of(const std::string& node, const std::string& partner) {
-    const bool alpha = node == "alpha";
-    const auto pool = [](const char* name, const char* home, bool here) {
-      return cli::Json{{"name", name}, {"home", home}, {"state", here ? "serving" : "elsewhere"}};
-    };
-    return {{"pair", "lab"},
-            {"node", node},
-            {"partner", partner},
-            {"to_do", ""},
-            {"health", {{"findings", cli::Json::array()}}},
-            {"partner_status", {{"verdict", "alive"}}},
-            {"inhibitions", cli::Json::array()},
-            {"ccm",
-             {{"rails", cli::Json::array({cli::Json{{"name", "r0"}, {"handshake", "connected"}}})},
-              {"networks", cli::Json::array({cli::Json{{"name", "lan"}, {"state", "beats"}, {"is_disk", false}}})}}},
-            {"pools", cli::Json::array({pool("pool-a", "alpha", alpha), pool("pool-b", "beta", !alpha)})}};
+  static Status status_of(const std::string& node, const std::string& partner) {
+    Status status;
+    status.set_pair("lab");
+    status.set_node(node);
+    status.set_partner(partner);
+    status.mutable_partner_status()->set_verdict("alive");
+    for (const auto& [name, home] : {std::pair("pool-a", "alpha"), std::pair("pool-b", "beta")}) {
+      control::v1::PoolStatus& pool = *status.add_pools();
+      pool.set_name(name);
+      pool.set_home(home);
+      pool.set_state(node == home ? "serving" : "elsewhere");
+    }
+    return status;
   }
   PairView view_{.here = status_of("alpha", "beta"), .there = status_of("beta", "alpha"), .silence = {}};
 };
