@@ -7,7 +7,8 @@
 # OPTIMISED  Explorations and fuzzers call it millions of times, so it is optimized in every build.
 # FRONT_END  It is outside the heartbeat and decision loops, so HAPAIR_QUICK_FRONT_ENDS compiles it without optimization.
 # UNITY      Its sources are compiled in batches, which share template instantiations. File-local names must be unique.
-#            Not for code that has simulator mutants, which replace single object files.
+#            Not for code that has simulator mutants, which replace single object files, nor for libraries of
+#            which small programs link only a part.
 # ALONE      Sources that stay out of the batches, because their file-local names are not unique.
 # IN         The program's folder in a build tree. It is the same in every release, so that tests can mix releases.
 # HEADERS    Large headers to precompile in addition to the standard library.

@@ -1,4 +1,4 @@
-hapair_library(hapair_ccm_container
+hapair_library(hapair_ccm_container UNITY
   SOURCES container_timer.cc node_init.cc voice.cc watchdog_service.cc
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire)
 

@@ -1,4 +1,4 @@
-hapair_library(hapair_ccm_daemon
+hapair_library(hapair_ccm_daemon UNITY
   SOURCES ccm.cc options.cc poison_keeper.cc startup.cc watchdog_keeper.cc
   LINKS hapair_ccm_version hapair_ccm_ports
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_boot hapair_ccm_config hapair_ccm_fabric hapair_ccm_link hapair_ccm_poison

@@ -1,4 +1,4 @@
-hapair_library(hapair_ccm_fabric
+hapair_library(hapair_ccm_fabric UNITY
   SOURCES own_connection.cc port_book.cc traced_fabric.cc
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire)
 

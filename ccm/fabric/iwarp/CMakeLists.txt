@@ -1,3 +1,3 @@
-hapair_library(hapair_ccm_fabric_iwarp OPTIMISED
+hapair_library(hapair_ccm_fabric_iwarp UNITY ALONE iwarp_port_fabric.cc OPTIMISED
   SOURCES connection.cc ddp.cc iwarp_fabric.cc iwarp_port_fabric.cc mpa.cc port_end.cc stream.cc tcp.cc
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire hapair_ccm_fabric hapair_ccm_fabric_ip)
