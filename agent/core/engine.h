@@ -70,7 +70,6 @@ class Engine {
   [[nodiscard]] NodeState node_state() const { return agent::node_state(state_); }
   [[nodiscard]] NodeReason node_reason() const { return agent::node_reason(state_); }
   [[nodiscard]] NodeReason pool_reason(PoolIndex pool) const { return agent::pool_reason(state_, pool); }
-  [[nodiscard]] std::string implication() const { return verdict_implication(state_); }
   [[nodiscard]] std::string under_way() const { return agent::under_way(state_); }
   [[nodiscard]] bool turns_fixed() const { return state_.rules.turns_fixed(); }
   [[nodiscard]] PoolReport pool_report(PoolIndex pool) const { return agent::pool_report(state_, pool); }
@@ -122,8 +121,8 @@ class Engine {
   StorageWatch storage_{state_, driver_};
   StorageKeeper keeper_{state_, driver_};
   StartGate gate_{state_, keeper_, driver_};
-  FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence, state_.power,
-                       state_.limit, state_.history, state_.node_lease, driver_};
+  FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence,       state_.power,
+                       state_.limit, state_.history, state_.node_lease, state_.fence_waits, driver_};
   ProofKeeper proofs_{state_, state_.out, state_.store, state_.partner};
   PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.moves, driver_};
   StopRecovery stops_{state_, state_.out, state_.evacuation, state_.basis, state_.resets, driver_};

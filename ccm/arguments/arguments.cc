@@ -31,7 +31,6 @@ Option Option::type_name(const std::string& name) { return Option(option_->type_
 Option Option::required() { return Option(option_->required()); }
 Option Option::show_default() { return Option(option_->capture_default_str()); }
 Option Option::from_environment(const std::string& variable) { return Option(option_->envname(variable)); }
-Option Option::value_count(int min, int max) { return Option(option_->expected(min, max)); }
 Option Option::range(int min, int max) { return Option(option_->check(CLI::Range(min, max))); }
 Option Option::range(std::uint64_t min, std::uint64_t max) { return Option(option_->check(CLI::Range(min, max))); }
 Option Option::one_of(const std::vector<std::string>& values) { return Option(option_->check(CLI::IsMember(values))); }

@@ -42,7 +42,6 @@ class Option {
   Option required();
   Option show_default();
   Option from_environment(const std::string& variable);
-  Option value_count(int min, int max);
   Option range(int min, int max);
   Option range(std::uint64_t min, std::uint64_t max);
   Option one_of(const std::vector<std::string>& values);

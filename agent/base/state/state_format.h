@@ -151,10 +151,6 @@ static_assert(sizeof(StateLeasesLayout) == 168);
 // that in the `mailbox` of the first pool entry.
 inline constexpr std::uint64_t kFlagsInMailbox = 0x5052'4941'5000'0000;
 
-inline constexpr std::size_t kMaxStateBytes = sizeof(StateHeaderLayout) + ccm::kMaxPools * sizeof(StatePoolLayout) +
-                                              sizeof(StateOrdersLayout) + sizeof(StateDirectivesLayout) +
-                                              sizeof(StateNotesLayout) + sizeof(StateLeasesLayout);
-
 struct StateIdentity {
   PairName pair;
   NodeName node;

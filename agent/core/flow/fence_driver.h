@@ -2,6 +2,8 @@
 // against the heartbeats, and stores a confirmation as the proof.
 #pragma once
 
+#include <span>
+
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/view/engine_state.h"
 
@@ -10,7 +12,8 @@ namespace hapair::agent {
 class FenceDriver {
  public:
   FenceDriver(const EngineState& view, Outbox& out, PartnerTracker& partner, FenceCoordinator& fence, PowerPoll& power,
-              FenceLimit& limit, FenceHistory& history, NodeLease& lease, PoolDriver& driver)
+              FenceLimit& limit, FenceHistory& history, NodeLease& lease, std::span<FenceRule> waits,
+              PoolDriver& driver)
       : view_(view),
         out_(out),
         partner_(partner),
@@ -19,6 +22,7 @@ class FenceDriver {
         limit_(limit),
         history_(history),
         lease_(lease),
+        waits_(waits),
         driver_(driver) {}
 
   void on_verdict(Instant now);
@@ -50,6 +54,7 @@ class FenceDriver {
   FenceLimit& limit_;
   FenceHistory& history_;
   NodeLease& lease_;
+  std::span<FenceRule> waits_;
   PoolDriver& driver_;
   bool only_disks_ = false;  // of the last round
 };

@@ -535,7 +535,8 @@ struct EngineOutput {
 struct NodeReason {
   std::string why;
   std::string to_do;
-  bool passes = false;  // `to_do` is to wait
+  bool passes = false;    // `to_do` is to wait
+  bool confirms = false;  // `to_do` offers `hapair confirm-down`
   [[nodiscard]] bool empty() const { return why.empty(); }
   [[nodiscard]] std::string text() const { return why.empty() ? std::string() : why + "; " + to_do; }
 };

@@ -14,7 +14,7 @@ namespace hapair::agent {
 struct HoldCauseText {
   HoldCause cause;
   std::string_view name;    // in the control protocol and in JSON
-  std::string_view reason;  // releases before 0.5.0 recognize the cause by it, so it must not change
+  std::string_view reason;  // in files from before 0.5.0 it implies the cause, so it must not change
 };
 inline constexpr std::array<HoldCauseText, 5> kHoldCauses{{
     {HoldCause::operator_, "operator", ""},
@@ -26,7 +26,7 @@ inline constexpr std::array<HoldCauseText, 5> kHoldCauses{{
 
 constexpr const HoldCauseText& texts_of(HoldCause cause) { return kHoldCauses.at(std::to_underlying(cause) - 1U); }
 
-// An earlier release gives no `name`. Its own commands are then recognized by their exact reason.
+// Without a `name`, the exact reason tells the cause.
 constexpr HoldCause hold_cause(std::string_view name, std::string_view reason) {
   for (const HoldCauseText& each : kHoldCauses) {
     if (name.empty() ? reason == each.reason : name == each.name) return each.cause;

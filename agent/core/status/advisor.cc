@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <string>
+#include <utility>
 
 #include "agent/core/messages/fence_messages.h"
 #include "agent/core/messages/message.h"
@@ -24,12 +25,7 @@ namespace {
 std::string_view name_of(const EngineState& view, PoolIndex pool) { return view.config.pools[pool].name.view(); }
 
 // `hapair takeover` cannot work without a working fence device.
-std::string manual_takeover(const EngineState& view, std::string_view pool) {
-  if (view.config.policy.fences && !view.fence.devices_broken())
-    return fmt::format("run here: hapair takeover {} (this fences it)", pool);
-  return fmt::format("verify that it is powered off, then run here: hapair confirm-down {}",
-                     view.config.partner.view());
-}
+bool can_fence(const EngineState& view) { return view.config.policy.fences && !view.fence.devices_broken(); }
 
 NodeReason promotion_reason(const EngineState& view, PoolRange pools) {
   const std::string_view partner = view.config.partner.view();
@@ -69,49 +65,53 @@ NodeReason promotion_reason(const EngineState& view, PoolRange pools) {
 }
 
 NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
-  const FenceRule rule = view.rules.decide(view.lifecycle.last_step(), pool);
+  const FenceRule rule = view.fence_waits[pool];
   const NodeReason obstacle = fence_obstacle(view, rule);
   if (obstacle.empty()) return {};
   const std::string_view partner = view.config.partner.view();
   const std::string_view name = name_of(view, pool);
-  const std::string way = manual_takeover(view, name);
-  return {fmt::format("{} is not taken over: {}", name, obstacle.why),
-          rule == FenceRule::never_heard ? fmt::format("if {} will stay down, {}", partner, way)
-          : rule == FenceRule::partner_lives
-              ? fmt::format("{}; if clients cannot reach {}, run here: hapair takeover {} (this fences it)",
-                            obstacle.to_do, partner, name)
-              : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way)};
+  std::string why = fmt::format("{} is not taken over: {}", name, obstacle.why);
+  const std::string takeover = fmt::format("run here: hapair takeover {} (this fences it)", name);
+  if (rule == FenceRule::partner_lives)
+    return {std::move(why), fmt::format("{}; if clients cannot reach {}, {}", obstacle.to_do, partner, takeover)};
+  const std::string way =
+      can_fence(view) ? takeover
+                      : fmt::format("verify that it is powered off, then run here: hapair confirm-down {}", partner);
+  return {.why = std::move(why),
+          .to_do = rule == FenceRule::never_heard
+                       ? fmt::format("if {} will stay down, {}", partner, way)
+                       : fmt::format("{}; if you know that {} is down, {}", obstacle.to_do, partner, way),
+          .confirms = !can_fence(view)};
 }
 
 bool fence_has_failed(const EngineState& view, PoolIndex pool) {
   const bool unrepaired = view.fence.devices_broken() && last_fence_failed(view) &&
-                          view.partner.verdict() == Verdict::unreachable &&
-                          wants_fence(view.rules.decide(view.lifecycle.last_step(), pool));
+                          view.partner.verdict() == Verdict::unreachable && wants_fence(view.fence_waits[pool]);
   return view.fence.failing() || (view.pools[pool].in(PoolState::fencing) && (view.fence.attempt() > 1 || unrepaired));
 }
 
 // Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
 NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
-  const bool fence_may_help = wants_fence(view.rules.decide(now, pool)) && !fence_has_failed(view, pool);
+  const bool fence_may_help = wants_fence(view.fence_waits[pool]) && !fence_has_failed(view, pool);
   const bool stuck = view.pools[pool].in(PoolState::fencing) && view.partner.verdict() == Verdict::unreachable &&
                      now >= view.partner.silence_over_at() && view.partner_leases.armed() &&
                      !view.source().expiry_at(pool) && !fence_may_help;
   if (!stuck) return {};
   const bool mailbox = view.config.policy.lease_arbiter == LeaseArbiter::mailbox;
-  return {
+  return or_confirmation(
+      view,
       fmt::format("{} is not taken over yet: {}", name_of(view, pool),
                   mailbox ? "its claim is not on the mailbox disks" : "this node has no quorum without its partner"),
-      fmt::format("if this lasts, run {0}; or verify that {1} is powered off, then run here: hapair confirm-down {1}",
-                  mailbox ? "hapair mailbox check" : "corosync-quorumtool", view.config.partner.view())};
+      mailbox ? "if this lasts, run hapair mailbox check" : "if this lasts, run corosync-quorumtool");
 }
 
 // Suggests confirm-down after a failed fence, because every fence device may have failed with the partner.
-std::string way_without_a_fence(const EngineState& view) {
-  if (!last_fence_failed(view) || view.partner.verdict() != Verdict::unreachable) return {};
-  return fmt::format(
-      "; if no fence device can answer, verify that {0} is powered off, then run here: hapair confirm-down {0}",
-      view.config.partner.view());
+NodeReason with_way_without_a_fence(const EngineState& view, NodeReason reason) {
+  if (!last_fence_failed(view) || view.partner.verdict() != Verdict::unreachable) return reason;
+  reason.to_do += "; if no fence device can answer, " + view.out.render(msg::HowToTakeOver{true});
+  reason.confirms = true;
+  return reason;
 }
 
 // Nothing is missing but this node's own lease.
@@ -125,17 +125,16 @@ NodeReason lapsed_lease_reason(const EngineState& view, PoolIndex pool) {
     return {};
   if (const auto& promised = view.store.wanted().pair.bound;
       promised && !view.basis.applied_terms().within(*promised)) {
-    return {fmt::format("{} is not started: this node's watchdog is slower than {} expects", name_of(view, pool),
-                        view.config.partner.view()),
-            fmt::format("restore ccm.watchdog.timeout_ms and reboot; or verify that {0} is powered off, then run here: "
-                        "hapair confirm-down {0}",
-                        view.config.partner.view())};
+    return or_confirmation(view,
+                           fmt::format("{} is not started: this node's watchdog is slower than {} expects",
+                                       name_of(view, pool), view.config.partner.view()),
+                           "restore ccm.watchdog.timeout_ms and reboot");
   }
-  return {fmt::format("{} is not started: this node has no lease, because {}", name_of(view, pool),
-                      view.out.render(view.source().renewal_problem(now))),
-          fmt::format(
-              "run {0} and repair the cause; or verify that {1} is powered off, then run here: hapair confirm-down {1}",
-              view.config.has_witness() ? "hapair mailbox check" : "corosync-quorumtool", view.config.partner.view())};
+  return or_confirmation(view,
+                         fmt::format("{} is not started: this node has no lease, because {}", name_of(view, pool),
+                                     view.out.render(view.source().renewal_problem(now))),
+                         fmt::format("run {} and repair the cause",
+                                     view.config.has_witness() ? "hapair mailbox check" : "corosync-quorumtool"));
 }
 
 NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
@@ -145,16 +144,17 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
     const PoolMachine& pool = view.pools[i];
     const bool retried = fence_has_failed(view, i) && view.may_take_automatically(i) && !view.partner_leases.armed();
     if (retried && (pool.claims() || pool.takeover_refused()) && !pool.disk_refused()) {
-      return {
-          fmt::format("{} is not taken over: fencing was not confirmed", name_of(view, i)),
-          "repair the fence device (hapair fence test); fencing is retried automatically" + way_without_a_fence(view)};
+      return with_way_without_a_fence(
+          view, {fmt::format("{} is not taken over: fencing was not confirmed", name_of(view, i)),
+                 "repair the fence device (hapair fence test); fencing is retried automatically"});
     }
     if (!pool.takeover_refused()) continue;
-    const bool needs_confirmation = view.rules.needs_confirmation(i);
-    const std::string way = view.out.render(i, msg::HowToTakeOver{needs_confirmation});
-    return {fmt::format("{} is not taken over: {}", name_of(view, i), pool.reason()),
-            needs_confirmation ? "repair the cause (see hapair why), or " + way
-                               : "repair the cause (see hapair why), then " + way + way_without_a_fence(view)};
+    const bool confirms = view.rules.needs_confirmation(i);
+    const NodeReason reason{.why = fmt::format("{} is not taken over: {}", name_of(view, i), pool.reason()),
+                            .to_do = fmt::format("repair the cause (see hapair why), {} {}", confirms ? "or" : "then",
+                                                 view.out.render(i, msg::HowToTakeOver{confirms})),
+                            .confirms = confirms};
+    return confirms ? reason : with_way_without_a_fence(view, reason);
   }
   for (const PoolIndex i : pools) {
     if (view.source().expiry_at(i)) continue;
@@ -191,13 +191,14 @@ NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
             fmt::format("end that use, then run on {}: systemctl start hapaird", partner)};
   }
   if (view.partner.responds() || !view.partner.down_at() || view.may_take_automatically(pool)) return {};
-  const std::string way = view.inhibitions.in_standby()
-                              ? "run here: hapair standby off"
-                              : view.out.render(pool, msg::HowToTakeOver{view.rules.needs_confirmation(pool) ||
-                                                                         view.fence.devices_broken()});
-  return {fmt::format("{} is not taken over automatically, and {} is {}", name_of(view, pool), partner,
-                      heartbeat::text_of(view.partner.verdict())),
-          fmt::format("if {} will stay down, {}", partner, way)};
+  const bool standby = view.inhibitions.in_standby();
+  const bool confirms = !standby && (view.rules.needs_confirmation(pool) || view.fence.devices_broken());
+  const std::string way =
+      standby ? "run here: hapair standby off" : view.out.render(pool, msg::HowToTakeOver{confirms});
+  return {.why = fmt::format("{} is not taken over automatically, and {} is {}", name_of(view, pool), partner,
+                             heartbeat::text_of(view.partner.verdict())),
+          .to_do = fmt::format("if {} will stay down, {}", partner, way),
+          .confirms = confirms};
 }
 
 NodeReason contact_reason(const EngineState& view, PoolRange pools) {
@@ -221,10 +222,11 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
         std::ranges::all_of(pools, [&view](PoolIndex pool) { return view.may_take_automatically(pool); }))
       return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner),
               true};
-    return {why, view.config.policy.fences && !view.fence.devices_broken()
-                     ? fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)
-                     : fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner,
-                                   first)};
+    if (can_fence(view)) return {why, fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)};
+    return {.why = why,
+            .to_do = fmt::format("if {0} is powered off and will stay down, run: {1}hapair confirm-down {0}", partner,
+                                 first),
+            .confirms = true};
   }
   for (const PoolIndex i : pools) {
     if (NodeReason reason = unserved_reason(view, i); !reason.empty()) return reason;
@@ -265,12 +267,10 @@ NodeReason reason_for(const EngineState& view, PoolRange pools) {
 // No advice may offer a confirmation that would be refused.
 NodeReason without_refused_confirmation(const EngineState& view, NodeReason reason) {
   const std::string_view evidence = life_evidence(view);
-  if (evidence.empty() || !reason.to_do.contains("hapair confirm-down")) return reason;
+  if (evidence.empty() || !reason.confirms) return reason;
   const std::string_view partner = view.config.partner.view();
   if (!reason.why.contains(evidence)) reason.why += fmt::format("; {} {}", partner, evidence);
-  reason.to_do = fmt::format("repair the links, or switch {} off", partner);
-  reason.passes = false;
-  return reason;
+  return {std::move(reason.why), fmt::format("repair the links, or switch {} off", partner)};
 }
 
 }  // namespace

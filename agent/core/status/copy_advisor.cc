@@ -19,20 +19,17 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
                   view.config.pools[pool].name.view(), partner);
   if (view.partner.responds())
     return {std::move(why), fmt::format("repair the link, or run hapair status on {}", partner)};
-  const NodeReason obstacle = fence_obstacle(view, view.rules.decide(view.lifecycle.last_step(), pool));
+  const NodeReason obstacle = fence_obstacle(view, view.fence_waits[pool]);
   why += obstacle.empty() ? fmt::format("; {} is {}", partner, heartbeat::text_of(verdict)) : "; " + obstacle.why;
   if (view.witness.available(pool)) why += "; the witness has not answered yet";
   if (verdict == heartbeat::Verdict::unreachable && view.witness.required(pool)) {
-    return {std::move(why),
-            fmt::format("repair the witness or the link; or verify that {0} has been off since the witness "
-                        "failed, then run here: hapair confirm-down --force {0}",
-                        partner)};
+    return {.why = std::move(why),
+            .to_do = fmt::format("repair the witness or the link; or verify that {0} has been off since the witness "
+                                 "failed, then run here: hapair confirm-down --force {0}",
+                                 partner),
+            .confirms = true};
   }
-  if (verdict == heartbeat::Verdict::unreachable) {
-    return {std::move(why),
-            fmt::format("repair the link; or verify that {0} is powered off, then run here: hapair confirm-down {0}",
-                        partner)};
-  }
+  if (verdict == heartbeat::Verdict::unreachable) return or_confirmation(view, std::move(why), "repair the link");
   return {std::move(why), fmt::format("repair the link or a rail, start hapaird on {0}, or switch {0} off", partner)};
 }
 
@@ -56,14 +53,15 @@ NodeReason ineligible_reason(const EngineState& view, PoolIndex pool) {
     why += view.copy_leases.clean(pool) ? ", and the witness does not answer" : ", which may have written alone";
   std::string to_do = view.partner.responds() ? "if the copies do not connect, repair the replication link or the disks"
                                               : fmt::format("bring {} back", partner);
-  if (own == CopyState::current && view.witness.required(pool) && view.copy_leases.clean(pool) &&
-      !view.copy_leases.read_clean(pool) && !view.partner.responds())
+  const bool confirms = own == CopyState::current && view.witness.required(pool) && view.copy_leases.clean(pool) &&
+                        !view.copy_leases.read_clean(pool) && !view.partner.responds();
+  if (confirms)
     to_do += fmt::format(
         "; or verify that it has been off since the witness failed, then run here: hapair confirm-down --force {}",
         partner);
   if (own != CopyState::absent)
     to_do += fmt::format("; if the other copy of {0} is lost for good, run here: hapair drbd accept {0}", name);
-  return {std::move(why), std::move(to_do)};
+  return {.why = std::move(why), .to_do = std::move(to_do), .confirms = confirms};
 }
 
 }  // namespace
@@ -74,7 +72,7 @@ NodeReason copy_reason(const EngineState& view, PoolRange pools) {
   }
   // The advice about the claim comes first, because it does not give up any data.
   for (const PoolIndex i : pools) {
-    if (view.rules.decide(view.lifecycle.last_step(), i) == FenceRule::only_copy) return {};
+    if (view.fence_waits[i] == FenceRule::only_copy) return {};
   }
   for (const PoolIndex i : pools) {
     if (view.copies.eligible(i) || view.pools[i].in(PoolState::serving) || view.inhibitions.stopped(i)) continue;

@@ -3,6 +3,9 @@
 #include <fmt/core.h>
 
 #include <string_view>
+#include <utility>
+
+#include "agent/core/messages/fence_messages.h"
 
 namespace hapair::agent {
 
@@ -39,6 +42,12 @@ NodeReason fence_obstacle(const EngineState& view, FenceRule rule) {
       break;
   }
   return {};
+}
+
+NodeReason or_confirmation(const EngineState& view, std::string why, std::string_view first) {
+  return {.why = std::move(why),
+          .to_do = fmt::format("{}; or {}", first, view.out.render(msg::HowToTakeOver{true})),
+          .confirms = true};
 }
 
 bool last_fence_failed(const EngineState& view) {

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "agent/core/messages/fence_messages.h"
 #include "agent/core/model/partner_view.h"
@@ -41,7 +42,8 @@ NodeReason resource_trouble(const EngineState& view, PoolIndex pool) {
   return {};
 }
 
-std::string next_step(const EngineState& view, PoolIndex pool) {
+// Empty unless the pool needs more than a retry.
+std::string special_step(const EngineState& view, PoolIndex pool) {
   const std::string_view name = view.config.pools[pool].name.view();
   if (!view.placement().decides_takeovers()) {
     return "repair the cause, then clear the failure so that the cluster can use this node again (crm or pcs resource "
@@ -59,11 +61,19 @@ std::string next_step(const EngineState& view, PoolIndex pool) {
         "hapair takeover {} --force",
         view.config.partner.view(), name);
   }
+  return {};
+}
+
+NodeReason with_next_step(const EngineState& view, PoolIndex pool, std::string why) {
+  if (std::string step = special_step(view, pool); !step.empty()) return {std::move(why), std::move(step)};
   if (view.pools[pool].idle() && view.rules.needs_confirmation(pool)) {
-    return fmt::format("repair the cause; if {} will stay down, {}", view.config.partner.view(),
-                       view.out.render(pool, msg::HowToTakeOver{true}));
+    return {.why = std::move(why),
+            .to_do = fmt::format("repair the cause; if {} will stay down, {}", view.config.partner.view(),
+                                 view.out.render(pool, msg::HowToTakeOver{true})),
+            .confirms = true};
   }
-  return fmt::format("repair the cause; hapair retries automatically, or run here: hapair takeover {}", name);
+  return {std::move(why), fmt::format("repair the cause; hapair retries automatically, or run here: hapair takeover {}",
+                                      view.config.pools[pool].name.view())};
 }
 
 }  // namespace
@@ -74,10 +84,10 @@ NodeReason failure_reason(const EngineState& view, PoolRange pools) {
     if (NodeReason reason = resource_trouble(view, i); !reason.empty()) return reason;
     if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
     const std::string failure = pool.failure();
-    return {
+    return with_next_step(
+        view, i,
         fmt::format("{} failed here{} and is now in state {}: {}", view.config.pools[i].name.view(),
-                    failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), pool_report(view, i).reason),
-        next_step(view, i)};
+                    failure.empty() ? "" : " (" + failure + ")", text_of(pool.state()), pool_report(view, i).reason));
   }
   return {};
 }

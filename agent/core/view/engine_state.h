@@ -2,6 +2,7 @@
 // commands and the classes in flow/ share. Whoever changes a part gets a separate reference to it.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <string>
 
@@ -67,6 +68,8 @@ class EngineState : public PairState {
   DiskSigns signs{config, out, partner, pools, network};
   PlannedMoves moves{*this, out, fence, limit, network};
   FenceRules rules{*this};
+  // For each pool, the rule that FenceDriver has last followed. The status explains it, and decides nothing again.
+  std::array<FenceRule, ccm::kMaxPools> fence_waits{};
 };
 
 }  // namespace hapair::agent

@@ -100,7 +100,7 @@ std::expected<std::vector<std::string>, Failure> edit_shares(const ShareServer& 
   return absent;
 }
 
-// An interrupted run may have removed the entries from this node's file only. A partner before 0.5.0 cannot say.
+// An interrupted run may have removed the entries from this node's file only.
 bool was_interrupted(const Common& common, const PairContact& pair, const ShareOptions& options) {
   if (has_all_shares(common, options.pool, options.settings)) return true;
   if (options.apply.partner_down) return false;

@@ -20,7 +20,7 @@ class DecisionWatch {
     std::string text;  // each pool's state, and the last error
   };
 
-  // A hapaird before 0.5.0 names no pools. Those in the events count too.
+  // The pools in the events count too.
   explicit DecisionWatch(Goal goal, const std::vector<std::string>& pools = {});
 
   // Returns false for an event that was added before.
