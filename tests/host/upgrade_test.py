@@ -388,5 +388,25 @@ class LastRelease(Local):
         self.move_there_and_back()
 
 
+class TooOldRelease(Local):
+    def test_a_partner_with_0_4_0_is_refused_and_keeps_its_pool(self):
+        def codes():
+            return [each["code"] for each in self.pair.status("beta").get("health", {}).get("findings", [])]
+        new, old = self.pair.commands, commands_in(released_build("276b64d5"))
+        self.pair.commands = old
+        self.start()
+        self.pair.commands = new
+        for program in ("hapaird", "ccmd"):
+            self.pair.stop("beta", program, signal.SIGUSR2 if program == "hapaird" else signal.SIGTERM)
+            self.pair.start(program, nodes=["beta"])
+        self.pair.wait("beta refuses its partner", lambda: "partner-too-old" in codes())
+        self.pair.wait_partner("beta", verdict="alive")
+        self.assertIn("upgrade it first", self.pair.hapair("beta", "takeover").stderr)
+        self.pair.commands = old
+        self.assertNotEqual(self.pair.hapair("alpha", "giveback", "pool-a").returncode, 0)
+        self.wait_healthy()
+        self.assert_never_stopped()
+
+
 if __name__ == "__main__":
     sys.exit(fencing_test.main())

@@ -124,7 +124,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("tests", "demo"), root=True),
         Stage("upgrade", Tier.RELEASE, "mixed pairs and a rolling upgrade from the last release",
               [["/usr/bin/python3", "-B", "tests/system/mixed_releases_test.py", "build/dev"],
-               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev", "LastRelease"]],
+               ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev", "LastRelease", "TooOldRelease"]],
               packages=("tests", "demo"), root=True),
         Stage("debian-13", Tier.FULL, "build, unit tests and a takeover in a Debian 13 chroot",
               [["tests/distribution", "trixie"]], after=None, packages=("vm",), root=True),

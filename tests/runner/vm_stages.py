@@ -66,6 +66,8 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
         vm("vm-upgrade-agents", "every recipe that 0.5.0 has started", "recipes --release 4e75b9d8"),
         vm("vm-upgrade-leases", "an upgrade from 0.5.0 under leases", "stacks --leased-release=4e75b9d8"),
+        *(vm(f"vm-upgrade-{setup}", "an upgrade from 0.5.0 with mains losses", f"upgrade {setup} --release 4e75b9d8")
+          for setup in ("reserved-disks", "drbd-witness")),
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         vm("vm-spoilers", "what health says about a spoiled standby or owner", "spoilers"),

@@ -34,6 +34,7 @@ class DrbdCases:
     faults = FAULTS
     procedures = PROCEDURES
     init_options = ""
+    edits = SHORT_LIMITS
 
     def __init__(self, lab, pools=POOLS):
         self.lab = lab
@@ -44,7 +45,7 @@ class DrbdCases:
     def set_up(self):
         alpha, beta = self.lab.servers
         self.told = self.pair.set_up(f"--fence '{self.lab.power[beta].device}' --partner-fence "
-                                     f"'{self.lab.power[alpha].device}' {self.init_options}", SHORT_LIMITS)
+                                     f"'{self.lab.power[alpha].device}' {self.init_options}", self.edits)
         self.pair.connect()
         # Some cases keep a pool down for longer than open-iscsi waits.
         if any(pool.service == "iscsi" for pool in self.pools):

@@ -25,6 +25,8 @@ CASES = tuple(dict.fromkeys(case for _, _, cases in SETUPS.values() for case in 
 
 
 class Failures:
+    edits = SHORT_LIMITS
+
     def __init__(self, lab, pools, disks):
         self.lab = lab
         self.disks = disks
@@ -37,7 +39,7 @@ class Failures:
         options = f"--fence '{self.lab.power[beta].device}' --partner-fence '{self.lab.power[alpha].device}'"
         if not self.lab.reservable:
             options += f" --mailbox {self.disks['mailbox']}"
-        told = self.pair.set_up(options, SHORT_LIMITS)
+        told = self.pair.set_up(options, self.edits)
         show("\n".join(told["protection"]))
         expect("mains-lost" not in [each["kind"] for each in told["uncovered"]], "init covers a loss of mains power")
         expect("10.9.1.2" in alpha.must("cat /etc/hapair/hapair.json"), "the client network carries heartbeats")

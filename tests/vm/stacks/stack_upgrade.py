@@ -19,9 +19,15 @@ LEASED_POOLS = [POOLS[0], Pool("homes", "beta", "nfs", "disk", "10.9.1.102")]
 PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "usr/bin/hapair": "agent/cli"}
 
 
+def upgrade(server):
+    before = server.must("hapair version", LONG_S)
+    server.must("cp -a --remove-destination /root/current/usr / && hapair restart", LONG_S)
+    expect(server.must("hapair version", LONG_S) != before, f"{server.node} has left {before.split()[1]}")
+
+
 class UpgradeLab(StackLab):
-    def __init__(self, release, folder):
-        super().__init__(folder)
+    def __init__(self, release, *arguments):
+        super().__init__(*arguments)
         self.build = Path(output(f"{ROOT}/tests/released-build", release).strip())
 
     def add_files(self, root):
@@ -38,19 +44,14 @@ class UpgradeLab(StackLab):
 
 
 class UpgradeStory(Story):
-    def upgrade(self, server):
-        before = server.must("hapair version", LONG_S)
-        server.must("cp -a --remove-destination /root/current/usr / && hapair restart", LONG_S)
-        expect(server.must("hapair version", LONG_S) != before, f"{server.node} has left {before.split()[1]}")
-
     def run(self):
         """A file handle that changed would give the NFS client's open files an I/O error."""
         self.pair.set_up(edits=SLOWEST_HEARTBEATS)
         self.pair.connect()
-        self.upgrade(self.beta)
+        upgrade(self.beta)
         self.for_moving("move {} beta")
         self.wait_on(self.beta, "a move from the earlier release")
-        self.upgrade(self.alpha)
+        upgrade(self.alpha)
         self.for_moving("clear {}")
         self.wait_on(self.alpha, "the giveback")
         self.pair.verify()
@@ -102,7 +103,7 @@ class LeasedUpgradeStory(UpgradeStory):
         self.pair.set_up("--mailbox /dev/disk/by-id/virtio-mailbox", f"{SLOWEST_HEARTBEATS} {limit}")
         self.pair.connect()
         self.wait_leased()
-        self.upgrade(self.beta)
+        upgrade(self.beta)
         for victim in (self.beta, self.alpha):
             self.pull_cord(victim, "one node is upgraded")
         self.alpha.must("cp -a --remove-destination /root/current/usr / && systemctl restart hapaird", LONG_S)
