@@ -229,11 +229,19 @@ class StackPair:
                 held = f'grep -q "WRITE .* {inode} " /proc/locks'
                 wait(f"{server.node} has the lock of {name}", lambda: server.run(held)[0] == 0, patience_s)
 
+    def show_lost_writes(self, name):
+        """With the times of their neighbors, so that the pause of a move or a failure shows."""
+        log = f"/root/load/{name}"
+        show(self.lab.client.run(f"grep ^lost {log} | head -n 20 | while read -r _ number content; do "
+                                 f'echo "lost $number, found $content"; grep -C 2 "^ok $number " {log}; done')[1])
+
     def verify(self):
         self.lab.client.must("touch /root/stop")
         wait("the client has read everything back",
              lambda: all(words[0] == "verified" for words in self.last_lines().values()), 3 * LONG_S)
         for name, (_, count, lost) in self.last_lines().items():
+            if lost != "0":
+                self.show_lost_writes(name)
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
         # The client shares its root image with the servers, so it has an idle NFS server too.
         lines = without_read_ahead(self.lab.client.run(
