@@ -246,7 +246,8 @@ class FailureLab(StackLab):
             "iscsiadm -m node -o update -n node.startup -v automatic && systemctl restart open-iscsi", LONG_S), servers)
         for server in self.servers:
             wait(f"{server.node} has the disks", lambda: server.run(f"ls {' '.join(luns)}")[0] == 0)
-        return {disk: self.alpha.must(f"find -L /dev/disk/by-id -name 'wwn-*' -samefile {lun}").strip()
+        return {disk: self.alpha.must(
+            f"udevadm settle; find -L /dev/disk/by-id -name 'wwn-*' -samefile {lun}", LONG_S).strip()
                 for disk, lun in zip(disks, luns)}
 
     def down(self):
