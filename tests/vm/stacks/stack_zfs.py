@@ -4,6 +4,7 @@ from driver import LONG_S, expect, wait
 from vm.labs.stack_pair import Pool
 from vm.stacks.stack_story import Story
 from vm.stacks.stack_zfs_faults import check_zfs_faults
+from vm.stacks.stack_zfs_volumes import check_old_volume_devices
 
 TANK = Pool("tank", "alpha", "nfs", "zfs", "10.9.1.105")
 MOUNTS = ("/mnt/tank-v3", "/mnt/tank-v4.2")
@@ -55,4 +56,5 @@ class ZfsStory(Story):
 
     def run(self):
         super().run()
+        check_old_volume_devices(self.alpha)
         check_zfs_faults(self.alpha)
