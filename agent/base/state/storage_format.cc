@@ -52,7 +52,7 @@ template <class Row>
 std::optional<Row> take_row(std::string_view& bytes) {
   if (bytes.size() < sizeof(Row)) return std::nullopt;
   Row row;
-  std::memcpy(&row, bytes.data(), sizeof row);
+  bytes.copy(reinterpret_cast<char*>(&row), sizeof row);
   bytes.remove_prefix(sizeof row);
   return row;
 }

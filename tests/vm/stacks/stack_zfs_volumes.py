@@ -29,9 +29,11 @@ class ScratchVolume:
     def export_and_keep_device(self):
         """The volume is open when the export removes the devices, and closed when it checks for users."""
         def kept():
-            self.must("zpool list kept >/dev/null || zpool import -N -d /root/kept -o cachefile=none kept; udevadm settle")
+            self.must("zpool list kept >/dev/null || zpool import -N -d /root/kept -o cachefile=none kept")
+            self.must("udevadm settle")
             self.server.run(f"exec 3<{VOLUME}; zpool export kept 3<&- & "
-                            "until grep -qs txg_wait /proc/$!/stack || ! kill -0 $!; do :; done; exec 3<&-; wait", LONG_S)
+                            "until grep -qs txg_wait /proc/$!/stack || ! kill -0 $!; do :; done; exec 3<&-; wait",
+                            LONG_S)
             return self.server.run(f"sleep 1; ! zpool list kept && {OLD_DEVICE}")[0] == 0
         wait("an export keeps the volume's device", kept)
 
