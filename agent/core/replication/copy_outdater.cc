@@ -36,11 +36,14 @@ bool CopyOutdater::requested(PoolIndex pool) const {
   return theirs != nullptr && theirs->copy.request == CopyRequest::outdate;
 }
 
-// A fence in flight may still end the owner, and this copy is then the only one.
+// A fence in flight may still end the owner, and this copy is then the only one, unless it has no disk.
 bool CopyOutdater::wanted(PoolIndex pool) const {
-  if (!view_.copies.replicated(pool) || !view_.pools[pool].idle() || fence_.in_flight()) return false;
-  const PublishedCopy theirs = view_.copies.partners(pool);
+  if (!view_.copies.replicated(pool)) return false;
   const CopySeen& own = view_.copies.own(pool);
+  const PoolMachine& machine = view_.pools[pool];
+  const bool has_disk = own.state != CopyState::absent;
+  if (has_disk ? !machine.idle() || fence_.in_flight() : !machine.idle() && !machine.claims()) return false;
+  const PublishedCopy theirs = view_.copies.partners(pool);
   // A partner that was frozen during a takeover still asks, although only this copy has the later writes.
   if (theirs.request == CopyRequest::outdate) return !answered(pool) && own.state != CopyState::sole;
   // The owner writes alone although this copy seems current: an operator has accepted the other one.
