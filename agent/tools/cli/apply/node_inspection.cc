@@ -28,6 +28,7 @@
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 #include "ccm/config/early_boot_note.h"
+#include "ccm/version/version.h"
 
 namespace hapair::cli {
 namespace {
@@ -201,6 +202,11 @@ void plan_activation(const Common& common, const agent::AgentConfig& next, NodeP
   if (!status || !active) {
     plan.problems.push_back("hapaird is running, but does not answer for " + common.config +
                             "; wait for its start, or run: systemctl stop hapaird ccmd");
+    return;
+  }
+  // The plan rests on the codes of findings, which differ between releases.
+  if (status->version() != version()) {
+    plan.problems.push_back("hapaird still runs hapair " + status->version() + "; run: hapair restart");
     return;
   }
   plan_key_changes(*active, next, plan);
