@@ -80,13 +80,14 @@ class Mounts(OneNode):
         for line in (f"{DISK} {FOLDER} ext4 defaults 0 2", f"{device} /var/lib/old ext4 noauto",
                      "UUID=1234 /var/lib/old ext4 defaults", 'LABEL="my\\040data" /var/lib/old ext4 nofail',
                      f"LABEL=gone {FOLDER}/ ext4 noauto,x-systemd.automount", f"{DISK} none swap sw",
-                     f"{FOLDER}/homes /var/lib/export none bind"):
+                     f"{FOLDER}/homes /var/lib/export none bind", f"/srv:{FOLDER} /var/lib/all fuse.mergerfs defaults",
+                     f"bindfs#{FOLDER} /var/lib/all fuse defaults"):
             with self.subTest(line):
                 self.write("/etc/fstab", f"{OWN_LINE}{line}\n")
                 self.assert_repaired("line 2 of /etc/fstab")
                 self.assertEqual(self.active_lines("/etc/fstab"), OWN_LINE)
                 self.assertEqual(self.read("/etc/fstab.before-hapair"), f"{OWN_LINE}{line}\n")
-        self.assertEqual(len(self.shell("ls /etc/fstab.before-hapair*").split()), 7)
+        self.assertEqual(len(self.shell("ls /etc/fstab.before-hapair*").split()), 9)
 
     def test_other_lines_are_accepted(self):
         self.configure(FILES)
@@ -171,6 +172,18 @@ class Units(OneNode):
         self.edit("alpha", '"resources": [', '"resources": [{"name": "front", "type": "systemd:front.service"},')
         self.assert_repaired("front.service is enabled, so")
 
+    def test_a_timer_that_starts_a_unit_of_the_pool_is_refused(self):
+        self.configure(FILES)
+        self.write_unit("thing.service", "[Service]\nExecStart=sleep 600\n")
+        self.write_unit("dump.service", "[Unit]\nRequires=thing.service\n[Service]\nExecStart=true\n")
+        self.edit("alpha", '"resources": [', '"resources": [{"name": "thing", "type": "systemd:thing.service"},')
+        for timer, setting in (("dump.timer", ""), ("nightly.timer", "Unit=thing.service")):
+            self.write_unit(timer, f"[Timer]\nOnCalendar=daily\n{setting}\n")
+            self.assertEqual(self.problems(), [])
+            self.shell(f"systemctl enable {timer}")
+            self.assert_refused(f"{timer} is enabled and needs thing.service")
+            self.shell(f"systemctl disable {timer}")
+
     def test_a_boot_imports_no_zfs_pool(self):
         self.configure("name=p,home=alpha,zfs=tank/data")
         self.shell(f"mkdir -p /etc/zfs; cp {CACHES}/tank2-tank.cache /etc/zfs/zpool.cache")
@@ -252,13 +265,22 @@ class Shares(OneNode):
         self.write("/etc/samba/path.conf", f"path = {FOLDER}\n")
         for text in ("[data]\ninclude = /etc/samba/path.conf\n", "[data]\npath = /var/lib/%S\n",
                      f"[model]\npath = {FOLDER}\navailable = no\n[data]\navailable = yes\ncopy = model\n",
-                     f"[global]\npath = {FOLDER}\n[data]\nread only = no\n",
+                     f"[global]\npath = {FOLDER}\n[data]\nread only = no\n", "[data]\npath = /var/lib/da\\\nta\n",
+                     f"[data]\npath = {FOLDER}\n[global]\navailable = no\n",
                      f"[data]\npath = /srv\n[own]\npath = /srv\n[DATA]\npath = {FOLDER}\n"):
             with self.subTest(text):
                 self.write("/etc/samba/smb.conf", text)
                 path = self.shell("mkdir -p /var/lib/samba; testparm -s --section-name=data --parameter-name=path")
                 self.assertIn(path, (f"{FOLDER}\n", "/var/lib/%S\n"))
                 self.assert_refused(f"[data] in /etc/samba/smb.conf serves {FOLDER} ")
+
+    def test_an_include_with_a_variable_is_read(self):
+        self.configure(FILES)
+        self.enable_samba()
+        for variable, name in (("%h", "alpha"), ("%U", "member")):
+            self.write("/etc/samba/smb.conf", f"[global]\ninclude = /etc/samba/smb.conf.{variable}\n")
+            self.write(f"/etc/samba/smb.conf.{name}", f"[data]\npath = {FOLDER}\n[off]\npath = {FOLDER}\n-valid = no\n")
+            self.assert_repaired(f"[data] in /etc/samba/smb.conf.{name}")
 
     def test_the_home_folder_of_a_user_counts(self):
         self.configure(FILES)

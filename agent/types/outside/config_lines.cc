@@ -32,13 +32,14 @@ std::vector<ConfigLine> plain_lines(const std::string& content) {
   return lines;
 }
 
-std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view marks, Comments comments) {
+std::vector<ConfigLine> continued_lines(const std::string& content, Syntax syntax) {
+  const std::string_view marks = syntax == Syntax::exports ? "#" : "#;";
   std::vector<ConfigLine> lines;
   for (ConfigLine& line : plain_lines(content)) {
-    if (comments == Comments::after_any_word) line.text = before_comment(line.text, marks);
+    if (syntax == Syntax::exports) line.text = before_comment(line.text, marks);
     if (!lines.empty() && lines.back().last + 1 == line.first && lines.back().text.ends_with('\\')) {
-      lines.back().text.back() = ' ';
-      lines.back().text += line.text;
+      lines.back().text.pop_back();
+      lines.back().text += (syntax == Syntax::samba ? "" : " ") + line.text;
       lines.back().last = line.last;
     } else if (!line.text.empty() && !marks.contains(line.text.front())) {
       lines.push_back(line);

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 #include "agent/types/outside/node_scan.h"
 
@@ -17,10 +16,10 @@ struct ConfigLine {
 
 // Without empty lines.
 std::vector<ConfigLine> plain_lines(const std::string& content);
-enum class Comments : std::uint8_t { whole_lines, after_any_word };
-// Without comments, which begin with one of `marks`. A backslash at the end continues a line.
-std::vector<ConfigLine> continued_lines(const std::string& content, std::string_view marks,
-                                        Comments comments = Comments::whole_lines);
+// Only in exports can a comment follow a setting, and only Samba joins two lines without a space.
+enum class Syntax : std::uint8_t { exports, samba, systemd };
+// Without comments. A backslash at the end continues a line.
+std::vector<ConfigLine> continued_lines(const std::string& content, Syntax syntax);
 // The edit keeps the numbers of all lines.
 Repair commenting_out(const std::string& file, std::size_t first, std::size_t last);
 // "line 3 of /etc/fstab"

@@ -115,7 +115,7 @@ Owner owner_of_path(NodeScan& scan, const std::string& source, bool is_folder) {
   return owner || !source.starts_with('/') || source.starts_with("/dev/") ? owner : scan.owner_of_folder(source);
 }
 
-// An overlay names its folders in the options.
+// An overlay names its folders in the options. A FUSE file system has them as its source: TYPE#/one:/other.
 Owner owner_of_sources(NodeScan& scan, const MountRule& rule) {
   for (const std::string& option : files::split_trimmed(rule.options, ",")) {
     if (!option.starts_with("lowerdir=") && !option.starts_with("upperdir=")) continue;
@@ -123,7 +123,12 @@ Owner owner_of_sources(NodeScan& scan, const MountRule& rule) {
       if (const Owner owner = owner_of_path(scan, agent::unescaped_field(folder), true)) return owner;
     }
   }
-  return owner_of_path(scan, rule.source, rule.is_bind());
+  if (const Owner owner = owner_of_path(scan, rule.source, rule.is_bind())) return owner;
+  const std::string folders = rule.source.substr(rule.source.find('#') + 1);
+  for (const std::string& folder : files::split_trimmed(folders.starts_with('/') ? folders : "", ":")) {
+    if (const Owner owner = owner_of_path(scan, folder.substr(0, folder.find('=')), true)) return owner;
+  }
+  return std::nullopt;
 }
 
 // The pool's mount would hide it, and it would not follow the pool to the partner.

@@ -62,7 +62,7 @@ void scan_export_files(NodeScan& scan) {
   std::vector<std::string> export_files = paths_matching("/etc/exports.d/*.exports");
   export_files.insert(export_files.begin(), "/etc/exports");
   for (const std::string& file : export_files) {
-    for (const ConfigLine& line : continued_lines(settings_in(file), "#", Comments::after_any_word)) {
+    for (const ConfigLine& line : continued_lines(settings_in(file), Syntax::exports)) {
       const NodeExport entry = node_export(line);
       auto finding = judge_export(scan, entry, line_title(file, line));
       if (!finding) continue;

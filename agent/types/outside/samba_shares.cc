@@ -1,6 +1,7 @@
 #include "agent/types/outside/samba_shares.h"
 
 #include <fmt/core.h>
+#include <sys/utsname.h>
 #include <algorithm>
 #include <map>
 #include <set>
@@ -13,6 +14,7 @@ namespace {
 struct Section {
   NodeShare share;
   std::map<std::string, std::string> settings{};
+  std::map<std::string, std::string> defaults{};  // the global settings above it
 };
 
 // Samba ignores case and spaces in a key, and knows some under two names.
@@ -27,16 +29,33 @@ bool is_switched_on(const std::string& value) {
   return !std::set<std::string>{"no", "false", "off", "0"}.contains(in_lower_case(value));
 }
 
+// %h and %L are the node's name. The other variables depend on the client, so every file that they could name counts.
+std::vector<std::string> files_named(const std::string& included) {
+  if (!included.contains('%')) return {included};
+  utsname system{};
+  ::uname(&system);
+  const std::string host = system.nodename;
+  std::string pattern = included;
+  for (std::size_t at = pattern.find('%'); at != std::string::npos; at = pattern.find('%', at + 1)) {
+    const std::string variable = pattern.substr(at, 2);
+    const std::string name = host.substr(0, host.find('.'));
+    pattern.replace(at, 2, variable == "%h" ? name : variable == "%L" ? in_lower_case(name) : "*");
+  }
+  std::vector<std::string> found = paths_matching(pattern);
+  std::erase_if(found, [](const std::string& path) { return path.contains(".before-hapair"); });
+  return found;
+}
+
 // An included file is read in place, so it continues the section that names it.
 class SectionReader {
  public:
   void read(const std::string& file) {
     if (!open_files_.insert(file).second) return;
-    for (const ConfigLine& line : continued_lines(settings_in(file), "#;")) {
+    for (const ConfigLine& line : continued_lines(settings_in(file), Syntax::samba)) {
       if (line.text.starts_with('[')) {
         begin(std::string(trimmed(line.text.substr(1, line.text.find(']') - 1))), file, line);
       } else if (const std::string included = take(file, line); included.starts_with('/')) {
-        read(included);
+        for (const std::string& each : files_named(included)) read(each);
       }
     }
     open_files_.erase(file);
@@ -50,10 +69,9 @@ class SectionReader {
     for (const ConfigLine& line : plain_lines(settings_in(file))) take(file, line);
   }
 
-  // The global section gives the defaults.
   [[nodiscard]] std::vector<Section> shares() const {
     std::vector<Section> found(sections_.begin() + 1, sections_.end());
-    for (Section& each : found) each.settings.insert(sections_[0].settings.begin(), sections_[0].settings.end());
+    for (Section& each : found) each.settings.insert(each.defaults.begin(), each.defaults.end());
     return found;
   }
 
@@ -66,7 +84,7 @@ class SectionReader {
   void begin(const std::string& name, const std::string& file, const ConfigLine& line) {
     current_ = index_of(name);
     if (current_ == sections_.size())
-      sections_.push_back({{name, file, line}});
+      sections_.push_back({{name, file, line}, {}, sections_[0].settings});
     else
       sections_[current_].share.scattered = true;
   }
@@ -114,7 +132,9 @@ std::vector<NodeShare> node_shares() {
   std::vector<NodeShare> shares;
   for (Section& section : reader.shares()) {
     section.settings.try_emplace("printable", "no");
-    if (!is_switched_on(section.settings["available"]) || is_switched_on(section.settings["printable"])) continue;
+    if (!is_switched_on(section.settings["available"]) || !is_switched_on(section.settings["-valid"]) ||
+        is_switched_on(section.settings["printable"]))
+      continue;
     section.share.path = path_of(section);
     shares.push_back(std::move(section.share));
   }

@@ -36,9 +36,19 @@ std::vector<std::filesystem::path> link_folders() {
   return folders;
 }
 
+constexpr std::array kTriggers{".socket", ".timer", ".path"};
+
+std::string service_of_same_name(const std::string& unit) {
+  return std::filesystem::path(unit).replace_extension(".service");
+}
+
+// Includes the service that a socket, timer or path unit starts.
 std::vector<std::string> units_needed_by(const std::string& unit) {
   std::vector<std::string> needed;
+  const bool triggers = std::ranges::any_of(kTriggers, [&unit](const char* kind) { return unit.ends_with(kind); });
+  if (triggers) needed.push_back(primary_unit_name(service_of_same_name(unit)));
   for (const auto& [key, value] : unit_settings(unit)) {
+    if (triggers && (key == "Unit" || key == "Service")) needed.front() = primary_unit_name(value);
     if (key != "Wants" && key != "Requires" && key != "BindsTo" && key != "Upholds") continue;
     for (const std::string& name : files::split_trimmed(value, " \t")) needed.push_back(primary_unit_name(name));
   }
@@ -61,7 +71,8 @@ std::map<std::string, std::string> units_pulled_in(const NodeScan& scan, agent::
   while (!open.empty()) {
     const auto [unit, enabled] = open.back();
     open.pop_back();
-    if (in_pool(unit)) continue;
+    // scan_units() repairs a trigger with the name of the pool's service.
+    if (in_pool(unit) || (unit == enabled && in_pool(service_of_same_name(unit)))) continue;
     for (const std::string& name : units_needed_by(unit)) {
       if (!name.empty() && pulled_in.emplace(name, enabled).second) open.emplace_back(name, enabled);
     }
@@ -117,7 +128,7 @@ std::vector<std::pair<std::string, std::string>> unit_settings(const std::string
   }
   for (const auto& [name, file] : drop_ins) content += "\n" + settings_in(file);
   std::vector<std::pair<std::string, std::string>> settings;
-  for (const ConfigLine& line : continued_lines(content, "#;")) {
+  for (const ConfigLine& line : continued_lines(content, Syntax::systemd)) {
     if (const std::size_t equals = line.text.find('='); equals != std::string::npos)
       settings.emplace_back(trimmed(line.text.substr(0, equals)), trimmed(line.text.substr(equals + 1)));
   }
@@ -141,7 +152,7 @@ void scan_units(NodeScan& scan) {
       scan.report(
           {id, unit + " is enabled, so it starts at boot without hapair", {.before_edit = {disabling_step(unit)}}});
     if (!unit.ends_with(".service")) continue;
-    for (const char* kind : {".socket", ".timer", ".path"}) {
+    for (const char* kind : kTriggers) {
       const std::string trigger = std::filesystem::path(unit).replace_extension(kind);
       if (scan.pool_runs(id.pool, {trigger}) || !is_enabled(trigger)) continue;
       const PreparationStep step{.what = "stop and disable " + trigger,
