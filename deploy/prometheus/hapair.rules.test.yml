@@ -421,7 +421,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, pair: tank, of_node: beta}
             exp_annotations:
-              summary: leases are at risk on beta
+              summary: beta may be unable to take over by a lease
               description: >-
                 Mailbox disks or Corosync votes are missing, so a takeover may need fencing or an operator. Run: hapair health
       - {alertname: HapairCriticalFinding, eval_time: 30m}

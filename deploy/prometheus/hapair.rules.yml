@@ -145,7 +145,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'leases are at risk on {{ $labels.of_node }}'
+          summary: '{{ $labels.of_node }} may be unable to take over by a lease'
           description: 'Mailbox disks or Corosync votes are missing, so a takeover may need fencing or an operator. Run: hapair health'
 
       - alert: HapairFenceDeviceUnhealthy
