@@ -306,7 +306,10 @@ class Restore(Jobs):
         self.set_up_pair()
         self.wait_ok()
         backup = str(self.pair.folder / "pair.backup")
-        self.hapair("alpha", "backup", backup)
+        self.assertNotIn("the record of", self.hapair("alpha", "backup", backup).stdout)
+        self.pair.shell("beta", "rm /var/lib/hapair/storage")
+        self.assertIn("beta: the record of the storage of pool-a (there is none yet",
+                      self.hapair("alpha", "backup", backup, "--dry-run").stdout)
         self.pair.disk("other")
         self.renew_servers()
         for node in NUMBERS:

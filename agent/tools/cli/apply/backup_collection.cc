@@ -10,6 +10,8 @@
 #include "agent/base/state/storage_format.h"
 #include "agent/config/named_files.h"
 #include "agent/rules/disk_record.h"
+#include "agent/types/drbd/drbd_config.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/fd.h"
 
@@ -72,6 +74,18 @@ void add_needs_of(const ResourceConfig& resource, CollectedFiles& files) {
   }
 }
 
+// A pool that a partner with 0.5.0 serves has no record yet.
+void note_missing_records(const agent::AgentConfig& config, const std::string& path, CollectedFiles& files) {
+  const auto records = agent::decode_storage_records(files.contents.contains(path) ? files.contents.at(path) : "");
+  for (const PoolConfig& pool : config.pools) {
+    const bool recorded = records && records->contains(pool.name) && !records->at(pool.name).storage.empty();
+    if (recorded || agent::drbd_of(pool) || std::ranges::none_of(agent::usages_in({pool}), &agent::Usage::checkable))
+      continue;
+    files.left_out["the record of the storage of " + pool.name.text()] =
+        "there is none yet, so a restore would take any disk; repeat the backup once this release has served the pool";
+  }
+}
+
 }  // namespace
 
 std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfig& config,
@@ -88,8 +102,10 @@ std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfi
   std::set<std::string> paths = agent::named_paths(config);
   paths.insert(needed.begin(), needed.end());
   paths.insert(agent::disk_record_path(config));
-  paths.insert(config.state_dir + "/" + agent::kStorageRecordFile);
+  const std::string records = config.state_dir + "/" + agent::kStorageRecordFile;
+  paths.insert(records);
   for (const std::string& path : paths) collect_file(path, needed.contains(path), files);
+  note_missing_records(config, records, files);
   return files;
 }
 
