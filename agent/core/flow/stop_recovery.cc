@@ -61,7 +61,7 @@ bool StopRecovery::follow(Instant now, PoolIndex pool) {
 }
 
 bool StopRecovery::partner_fences(PoolIndex pool) const {
-  return view_.partner.view()->fences_on_request && !may_run(*view_.partner.pool(pool));
+  return !stranded() && view_.partner.view()->fences_on_request && !may_run(*view_.partner.pool(pool));
 }
 
 bool StopRecovery::reset_would_help(PoolIndex pool) const {
@@ -81,7 +81,18 @@ bool StopRecovery::needs_reset(PoolIndex pool) const {
 
 // A partner that already serves the pool will not fence. A reset is still needed, because ZFS stays suspended.
 bool StopRecovery::resets_itself(PoolIndex pool) const {
-  return view_.config.pools[pool].may_reset_node && may_run(*view_.partner.pool(pool));
+  return view_.config.pools[pool].may_reset_node && (stranded() || may_run(*view_.partner.pool(pool)));
+}
+
+// A silent partner has taken this node's disks, and nothing runs here but what cannot be stopped. This node must not
+// take any disk back while such a mount could write, so only a reset lets it serve again if the partner fails.
+// A current copy of a replicated pool would count as unconfirmed afterwards.
+bool StopRecovery::stranded() const {
+  if (!view_.signs.preempted()) return false;
+  return std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()), [this](PoolIndex pool) {
+    if (view_.copies.replicated(pool) && view_.copies.eligible(pool)) return false;
+    return !view_.pools[pool].may_run() || exhausted(pool);
+  });
 }
 
 // The pools that a shutdown failed to stop; none if a fence would take down another pool. One failed stop is enough,
@@ -117,7 +128,7 @@ bool StopRecovery::partner_takes_everything() const {
 
 bool StopRecovery::handed_over(PoolIndex pool) const {
   const PoolMachine& machine = view_.pools[pool];
-  if (exhausted(pool) || machine.awaits_lease()) return true;
+  if (exhausted(pool) || machine.awaits_lease() || stranded()) return true;
   if (machine.in(PoolState::released)) return !machine.has_timeout();
   return machine.in(PoolState::elsewhere, PoolState::unsettled, PoolState::requesting);
 }
@@ -132,7 +143,8 @@ void StopRecovery::escalate(Instant now) {
   std::vector<PoolIndex> stuck;
   const bool all_enabled = std::ranges::all_of(std::views::iota(PoolIndex{0}, view_.pools.size()),
                                                [this](PoolIndex pool) { return enabled(pool); });
-  if (all_enabled && !view_.poison.pending() && !view_.lifecycle.shutting_down() && partner_takes_everything()) {
+  if (all_enabled && !view_.poison.pending() && !view_.lifecycle.shutting_down() &&
+      (stranded() || partner_takes_everything())) {
     for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
       if (needs_reset(i)) stuck.push_back(i);
     }
@@ -145,7 +157,7 @@ void StopRecovery::escalate(Instant now) {
   }
   if (!evacuation_.active()) {
     decision_ = view_.pools[stuck.front()].decision();
-    out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(view_.config, stuck)});
+    out_.log(now, decision_, msg::EvacuationStarted{msg::list_of(view_.config, stuck), !stranded()});
   }
   evacuation_.stuck = std::move(stuck);
   if (!evacuation_.complete && stored) complete(now);

@@ -39,6 +39,7 @@ class StopRecovery {
   [[nodiscard]] bool needs_reset(PoolIndex pool) const;
   [[nodiscard]] bool partner_fences(PoolIndex pool) const;
   [[nodiscard]] bool resets_itself(PoolIndex pool) const;
+  [[nodiscard]] bool stranded() const;
   [[nodiscard]] bool partner_takes_everything() const;
   [[nodiscard]] bool handed_over(PoolIndex pool) const;
   void complete(Instant now);

@@ -18,9 +18,8 @@ Message ClientNetworkChanged::render(const Names& names) const {
 
 Message EvacuationStarted::render(const Names& names) const {
   return {Severity::error, "evacuation-started",
-          fmt::format("{} cannot be released, so this node will be fenced or reset (on_stop_failure); first handing "
-                      "its other pools to {}",
-                      pools, names.partner)};
+          fmt::format("{} cannot be released, so this node will be fenced or reset (on_stop_failure){}", pools,
+                      hands_over ? fmt::format("; first handing its other pools to {}", names.partner) : "")};
 }
 
 Message EvacuationComplete::render(const Names& names) const {

@@ -16,6 +16,7 @@ struct ClientNetworkChanged {
 
 struct EvacuationStarted {
   std::string_view pools{};
+  bool hands_over = true;
   [[nodiscard]] Message render(const Names& names) const;
 };
 
