@@ -19,6 +19,7 @@ list(FILTER units EXCLUDE REGEX "hapair-(dashboard|early).service")
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME hapair)
 install(TARGETS ccmd hapaird hapair-block hapair-files hapair-reserve hapair-node-init RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
+install(TARGETS hapair-hide-secret LIBRARY DESTINATION lib/hapair)
 install(TARGETS hapair RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 hapair_install_text(hapair lib/systemd/system ${units})
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-device resource-agents/nfs-server

@@ -19,6 +19,7 @@ namespace hapair::cli {
 namespace {
 
 constexpr const char* kDrbdUnit = "hapair-drbd.service";
+constexpr const char* kOpenLink = "a host that takes the partner's address could read and write this pool; ";
 
 std::string drbd_unit_file() { return std::string("/etc/systemd/system/") + kDrbdUnit; }
 std::string resource_file_of(const agent::DrbdConfig& drbd) { return "/etc/drbd.d/" + drbd.resource + ".res"; }
@@ -50,7 +51,8 @@ agent::ProcessResult dry_run(const char* command, const agent::DrbdConfig& drbd)
 }
 
 // A file that hapair has yet to write is checked once it is there.
-std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd, const std::string& key_file) {
+std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd, const std::string& key_file,
+                                           bool may_be_open) {
   if (is_foreign_file(drbd))
     return {resource_file_of(drbd) +
             " was not written by hapair; to adopt it, remove the parameters disk and addresses"};
@@ -62,7 +64,13 @@ std::vector<std::string> resource_problems(const agent::DrbdConfig& drbd, const 
   const agent::ProcessResult up = dry_run("up", drbd);
   if (!up.out.contains("new-minor"))
     return {up.err.empty() ? agent::objection_of(up, "drbdadm") : agent::last_lines(up.err)};
-  return agent::unsafe_drbd_settings(drbd, up.out, dry_run("fence-peer", drbd).out);
+  std::vector<std::string> problems = agent::unsafe_drbd_settings(drbd, up.out, dry_run("fence-peer", drbd).out);
+  const bool authenticates = up.out.contains("--cram-hmac-alg=") && up.out.contains("--shared-secret=");
+  if (drbd.disk.empty() && !may_be_open && !authenticates)
+    problems.push_back(
+        std::string(kOpenLink) +
+        "add cram-hmac-alg and shared-secret to its net section, or set verify_partner to false for a direct cable");
+  return problems;
 }
 
 // The unit stops after hapaird and before the network, so that a standby leaves its partner in good order.
@@ -163,14 +171,14 @@ class DrbdSetup final : public TypeSetup {
     const agent::DrbdConfig drbd = *agent::drbd_of(*review.pool);
     if (drbd.disk == drbd.device()) review.problem("disk", "this is the pool's own DRBD device; name a local disk");
     if (const std::string given = resource.parameter("verify_partner");
-        !given.empty() && (drbd.disk.empty() || (given != "true" && given != "false")))
-      review.problem("verify_partner", not_allowed(given, "true or false, and only together with disk"));
-    if (!review.on_node()) return;
+        !given.empty() && given != "false" && (drbd.disk.empty() || given != "true"))
+      review.problem("verify_partner", not_allowed(given, "false, or true together with disk"));
     if (!drbd.disk.empty() && resource.parameter("verify_partner").empty() &&
         agent::authentication_in(settings_in(resource_file_of(drbd))).empty())
-      review.warn("",
-                  "a host that takes the partner's address could read and write this pool; set verify_partner to true");
-    for (const std::string& problem : resource_problems(drbd, review.pair.key_file))
+      review.problem("", std::string(kOpenLink) + "set verify_partner to true, or to false for a direct cable");
+    if (!review.on_node()) return;
+    for (const std::string& problem :
+         resource_problems(drbd, review.pair.key_file, resource.parameter("verify_partner") == "false"))
       review.problem("", "DRBD resource " + drbd.resource + ": " + problem);
     if (review.first_user("drbd.service", drbd.resource) == drbd.resource &&
         ::access("/etc/systemd/system/multi-user.target.wants/drbd.service", F_OK) == 0)
@@ -191,7 +199,7 @@ class DrbdSetup final : public TypeSetup {
 
   // The nodes must change this together, or their link stays down.
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
-    if (old.type == agent::kDrbdType) pool.verify_partner = old.parameter("verify_partner") == "true";
+    if (old.type == agent::kDrbdType) pool.verify_partner = old.parameter("verify_partner");
   }
 
   Checked grow(const ResourceConfig& resource, Growth& growth) const override {
@@ -208,7 +216,7 @@ class DrbdSetup final : public TypeSetup {
                 {"minor", drbd_minor_of(pool.drbd_device)},
                 {"disk", exists ? "" : in_json(pool.drbd)},
                 {"addresses", exists ? "" : in_json(recipe.first_link)},
-                {"verify_partner", exists || !pool.verify_partner ? "" : "true"}});
+                {"verify_partner", exists && pool.verify_partner != "false" ? "" : pool.verify_partner}});
   }
 };
 

@@ -25,13 +25,13 @@ struct PlannedPool {
   std::string directory;
   std::string file_system;
   std::vector<PlannedAddress> addresses;
-  std::string service;         // "nfs"; empty if it has none
-  bool is_block = false;       // the service exports a whole device
-  std::string lvm;             // "GROUP/VOLUME", in place of a device
-  std::string zfs;             // "POOL/DATASET" or "POOL", in place of a device
-  std::string drbd;            // the local disks, or the name of an existing resource
-  std::string drbd_device;     // with `drbd`; also in `device`, unless LVM or ZFS is on top
-  bool verify_partner = true;  // on the link of a new DRBD resource
+  std::string service;                  // "nfs"; empty if it has none
+  bool is_block = false;                // the service exports a whole device
+  std::string lvm;                      // "GROUP/VOLUME", in place of a device
+  std::string zfs;                      // "POOL/DATASET" or "POOL", in place of a device
+  std::string drbd;                     // the local disks, or the name of an existing resource
+  std::string drbd_device;              // with `drbd`; also in `device`, unless LVM or ZFS is on top
+  std::string verify_partner = "true";  // the parameter of a DRBD resource
   bool reserved = false;
   std::map<std::string, std::vector<std::string>> options;  // the values of the service's own keys
   std::string seed = random_seed();                         // of the identities that clients know it by

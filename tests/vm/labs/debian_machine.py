@@ -106,7 +106,7 @@ def installed(preset, folder, build=True):
     shutil.rmtree(folder, ignore_errors=True)
     if build:
         quietly("cmake", "--build", "--preset", preset, "--target", "ccmd", "hapaird", "hapair", "hapair-reserve", "hapair-node-init",
-                "hapair-dashboard", "hapair-block", "hapair-files", "hapair_ports", cwd=ROOT)
+                "hapair-dashboard", "hapair-block", "hapair-files", "hapair-hide-secret", "hapair_ports", cwd=ROOT)
     quietly("cmake", "--install", os.path.join(ROOT, "build", preset), "--prefix", "/usr", "--strip",
             env={**os.environ, "DESTDIR": folder})
     return folder

@@ -225,7 +225,7 @@ class Iscsi(Block):
 
     def authenticate_link(self):
         secret = self.machine.must("grep -o 'shared-secret \"[0-9a-f]*\"' /etc/drbd.d/luns.res").split()[1]
-        self.machine.must("drbdadm connect luns", LONG_S)
+        self.machine.must(f"{AGENT_FOLDER}/drbd connect luns 101", LONG_S)
         expect(secret in self.machine.must("drbdsetup show luns") and len(secret) > 32, "the kernel has DRBD's secret")
         expect(self.machine.must("stat -c %a /etc/drbd.d/luns.res").strip() == "600", "only root can read it")
         self.machine.script("""drbdadm disconnect luns
