@@ -2,7 +2,7 @@
 hapair_library(hapair_agent_dashboard FRONT_END UNITY HEADERS protobuf json
   SOURCES access.cc dashboard.cc decisions.cc drill_list.cc fleet_pages.cc live.cc local_user.cc login.cc
           operations.cc page.cc web_server.cc wire.cc
-  LINKS hapair_ccm_version hapair_agent_metrics hapair_arguments nlohmann_json::nlohmann_json
+  LINKS fmt::fmt hapair_ccm_version hapair_agent_metrics hapair_arguments nlohmann_json::nlohmann_json
   PUBLIC_LINKS PkgConfig::HTTPLIB PkgConfig::OPENSSL PkgConfig::SODIUM Threads::Threads hapair_agent_client
                hapair_agent_config hapair_agent_drills hapair_agent_render hapair_ccm_base hapair_proto)
 file(GLOB_RECURSE page_files CONFIGURE_DEPENDS page/*)

@@ -34,6 +34,11 @@ std::string random_token() {
   return sodium_bin2hex(text.data(), text.size(), bytes.data(), bytes.size());
 }
 
+std::optional<LocalUser> caller_of(const httplib::Request& request) {
+  if (!agent::is_loopback(request.remote_addr)) return std::nullopt;
+  return local_user({request.remote_addr, request.remote_port, request.local_addr, request.local_port});
+}
+
 void refuse(httplib::Response& response, int status, const std::string& why) {
   response.status = status;
   response.set_content(cli::line_of({{"error", why}}), kJson);
@@ -266,6 +271,10 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
   if (!config_.actions) {
     return refused(403, "this dashboard is read-only; set dashboard.actions to true to allow actions");
   }
+  if (!login_.needed() && !config_.operations && !caller_of(request).value_or(LocalUser()).may_act) {
+    return refused(403,
+                   "only root and the group hapair may act without a login; join that group, or set dashboard.users");
+  }
   return Response::Unhandled;
 }
 
@@ -275,7 +284,7 @@ std::string Dashboard::actor(const httplib::Request& request) {
   if (const auto given = credentials_of(request.get_header_value("Authorization")); given && login_.needed()) {
     who = given->first;  // admit_user has checked it
   }
-  if (who.empty() && agent::is_loopback(request.remote_addr)) who = local_user(request.remote_port, port_);
+  if (who.empty()) who = caller_of(request).value_or(LocalUser()).name;
   return (who.empty() ? "somebody" : who) + " at " + request.remote_addr + ", through the dashboard";
 }
 

@@ -63,10 +63,12 @@ TEST(AUserOfThisMachine, IsFoundByHisEndOfTheConnection) {
       "-1\n"
       "   2: 0100007F:C350 0100007F:1D38 01 00000000:00000000 00:00000000 00000000  1000        0 13 1 0 20 4 30 10 "
       "-1\n";
-  EXPECT_EQ(owner_in(table, 50000, 7480), 1000U);
-  EXPECT_EQ(owner_in(table, 7480, 50000), 998U);
-  EXPECT_EQ(owner_in(table, 50001, 7480), std::nullopt);
-  EXPECT_EQ(owner_in("", 1, 2), std::nullopt);
+  EXPECT_EQ(owner_in(table, {"127.0.0.1", 50000, "127.0.0.1", 7480}), 1000U);
+  EXPECT_EQ(owner_in(table, {"::ffff:127.0.0.1", 7480, "::ffff:127.0.0.1", 50000}), 998U);
+  EXPECT_EQ(owner_in(table, {"127.0.0.1", 50001, "127.0.0.1", 7480}), std::nullopt);
+  EXPECT_EQ(owner_in(table, {"127.0.0.2", 50000, "127.0.0.1", 7480}), std::nullopt)
+      << "the same port on another address";
+  EXPECT_EQ(owner_in("", {"127.0.0.1", 1, "127.0.0.1", 2}), std::nullopt);
 }
 
 }  // namespace
