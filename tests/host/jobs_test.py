@@ -295,7 +295,7 @@ class Restore(Jobs):
             self.pair.replace(node, cables, f"10.0.0.1{NUMBERS[node]}")
 
     def files(self, node):
-        return self.pair.shell(node, "cd /etc/hapair; stat -c '%n %a %U' . *; find * -type f -exec cksum {} +")
+        return self.pair.shell(node, "cd /etc/hapair; stat -c '%n %a %U %G' . *; find * -type f -exec cksum {} +")
 
     def test_the_name_of_a_backup_may_be_relative_but_no_pipe(self):
         self.set_up_pair()
@@ -353,6 +353,8 @@ class Restore(Jobs):
                   '{"token_file": "/etc/hapair/private/more"}}], "pools":')
         self.edit("alpha", '"home":', '"vetoes": [{"name": "mine", "program": ["/etc/hapair/veto"]}], "home":')
         self.hapair("alpha", "apply")
+        self.pair.shell("alpha", f"chmod 600 {FILE}")
+        self.pair.shell("beta", f"chgrp nogroup {FILE}; chmod 640 {FILE}")
         backup = str(self.pair.folder / "pair.backup")
         for node in NUMBERS:  # these servers have their own /var/lib
             self.pair.shell(node, """mkdir -p /var/lib/dpkg/info; cd /var/lib/dpkg

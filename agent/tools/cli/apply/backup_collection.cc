@@ -1,7 +1,5 @@
 #include "agent/tools/cli/apply/backup_collection.h"
 
-#include <grp.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <algorithm>
 #include <array>
@@ -10,6 +8,7 @@
 #include "agent/base/state/storage_format.h"
 #include "agent/config/named_files.h"
 #include "agent/rules/disk_record.h"
+#include "agent/tools/cli/apply/node_files.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
@@ -31,12 +30,6 @@ std::string package_of(const std::string& path) {
     if (!line.starts_with("diversion")) return line.substr(0, line.find(':'));
   }
   return {};
-}
-
-FileAttributes attributes_of(const struct stat& info) {
-  const passwd* user = ::getpwuid(info.st_uid);
-  const group* owners = ::getgrgid(info.st_gid);
-  return {info.st_mode & 0777U, user != nullptr ? user->pw_name : "", owners != nullptr ? owners->gr_name : ""};
 }
 
 // A path that is not `needed` may be any other text that begins with a slash.
@@ -89,6 +82,7 @@ void note_missing_records(const agent::AgentConfig& config, const std::string& p
 }  // namespace
 
 std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfig& config,
+                                                         const std::string& config_file,
                                                          const std::vector<std::string>& more) {
   if (const auto key = read_file(config.pair.key_file, kLargestSavedBytes); !key) return std::unexpected(key.error());
   CollectedFiles files;
@@ -105,6 +99,8 @@ std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfi
   const std::string records = config.state_dir + "/" + agent::kStorageRecordFile;
   paths.insert(records);
   for (const std::string& path : paths) collect_file(path, needed.contains(path), files);
+  if (struct stat info{}; ::stat(config_file.c_str(), &info) == 0)
+    files.attributes[kConfigurationAttributes] = attributes_of(info);
   note_missing_records(config, records, files);
   return files;
 }

@@ -11,6 +11,7 @@ namespace hapair::cli {
 
 // Reads the key, every other file that the configuration names, and `more`. Only a missing key is an error.
 std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfig& config,
+                                                         const std::string& config_file,
                                                          const std::vector<std::string>& more);
 
 }  // namespace hapair::cli

@@ -26,6 +26,9 @@ struct FileAttributes {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileAttributes, mode, user, group)
 
+// The attributes of the configuration file have this name in place of a path. Backups before 0.6.0 lack them.
+inline constexpr const char* kConfigurationAttributes = "configuration";
+
 struct Backup {
   using Files = std::map<std::string, std::string>;  // the contents by path
 

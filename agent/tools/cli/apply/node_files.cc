@@ -1,5 +1,8 @@
 #include "agent/tools/cli/apply/node_files.h"
 
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cstdlib>
@@ -78,6 +81,31 @@ std::expected<void, std::string> install_file(const std::string& path, const std
   }
   if (auto written = replace_file(path, content, Durability::on_disk, mode); !written) return written;
   if (existed && ::chown(path.c_str(), old.st_uid, old.st_gid) != 0) return std::unexpected(errno_text(path));
+  return {};
+}
+
+FileAttributes attributes_of(const struct stat& info) {
+  const passwd* user = ::getpwuid(info.st_uid);
+  const group* owners = ::getgrgid(info.st_gid);
+  return {info.st_mode & 0777U, user != nullptr ? user->pw_name : "", owners != nullptr ? owners->gr_name : ""};
+}
+
+bool set_owner(const std::string& path, const FileAttributes& attributes) {
+  const passwd* user = ::getpwnam(attributes.user.c_str());
+  const group* owners = ::getgrnam(attributes.group.c_str());
+  return ::chown(path.c_str(), user != nullptr ? user->pw_uid : ::geteuid(),
+                 owners != nullptr ? owners->gr_gid : ::getegid()) == 0;
+}
+
+std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
+                                             const FileAttributes& attributes) {
+  // The file gets its name last, so that a repeated restore finds it whole or not at all.
+  const std::string draft = path + ".restored~";
+  ::unlink(draft.c_str());
+  if (auto done = install_file(draft, content, attributes.mode & 0777U); !done) return done;
+  if (!set_owner(draft, attributes) || ::rename(draft.c_str(), path.c_str()) != 0)
+    return std::unexpected(errno_text(path));
+  ::syncfs(Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC)).get());
   return {};
 }
 

@@ -1,11 +1,13 @@
 // The files that `hapair apply` reads and writes on the node where it runs.
 #pragma once
 
+#include <sys/stat.h>
 #include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 #include "agent/config/agent_config.h"
+#include "agent/tools/cli/apply/backup_file.h"
 #include "agent/tools/client/contact.h"
 #include "ccm/base/fd.h"
 
@@ -45,6 +47,11 @@ std::string key_file_fingerprint(const std::string& file);
 
 // Keeps the previous content as FILE~, and the previous owner. The mode is never loosened.
 std::expected<void, std::string> install_file(const std::string& path, const std::string& content, unsigned mode);
+FileAttributes attributes_of(const struct stat& info);
+// An owner that this node does not know is replaced by the caller.
+bool set_owner(const std::string& path, const FileAttributes& attributes);
+std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
+                                             const FileAttributes& attributes);
 
 // Excludes other runs on this node for as long as the descriptor is open.
 std::expected<Fd, std::string> lock_configuration(const Common& common, Duration wait_limit);

@@ -69,7 +69,7 @@ struct Delivery {
   bool restore_if_rejected = false;                  // this run has replaced the file
   std::string pool;                                  // to grow
   std::uint64_t disk_bytes = 0;                      // see Growth
-  std::map<std::string, FileAttributes> attributes;  // of `secrets`, in a restore
+  std::map<std::string, FileAttributes> attributes;  // of a new configuration, and of `secrets` in a restore
   std::vector<std::string> more_files;  // to collect, because the other node has found that they are needed
   bool resumes = false;                 // an interrupted restore may have started the daemons
   std::size_t mailbox = 0;              // a position in ccm.mailbox_disks

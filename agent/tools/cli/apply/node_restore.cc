@@ -1,8 +1,5 @@
 #include "agent/tools/cli/apply/node_restore.h"
 
-#include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <algorithm>
@@ -45,13 +42,6 @@ FileAttributes attributes_for(const Delivery& delivery, const std::string& path)
   return {0600, of_dashboard ? "hapair-dashboard" : "", of_dashboard ? "hapair-dashboard" : ""};
 }
 
-bool set_owner(const std::string& path, const FileAttributes& attributes) {
-  const passwd* user = ::getpwnam(attributes.user.c_str());
-  const group* owners = ::getgrnam(attributes.group.c_str());
-  return ::chown(path.c_str(), user != nullptr ? user->pw_uid : ::geteuid(),
-                 owners != nullptr ? owners->gr_gid : ::getegid()) == 0;
-}
-
 // A folder may be all that protects a file. Their attributes are saved under names that end with a slash.
 std::expected<void, std::string> create_folders_for(const std::string& path, const Delivery& delivery) {
   for (const auto& [folder, attributes] : delivery.attributes) {
@@ -60,18 +50,6 @@ std::expected<void, std::string> create_folders_for(const std::string& path, con
         ::chmod(folder.c_str(), attributes.mode & 0777U) != 0)
       return std::unexpected(errno_text(folder));
   }
-  return {};
-}
-
-std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
-                                             const FileAttributes& attributes) {
-  // The file gets its name last, so that a repeated restore finds it whole or not at all.
-  const std::string draft = path + ".restored~";
-  ::unlink(draft.c_str());
-  if (auto done = install_file(draft, content, attributes.mode & 0777U); !done) return done;
-  if (!set_owner(draft, attributes) || ::rename(draft.c_str(), path.c_str()) != 0)
-    return std::unexpected(errno_text(path));
-  ::syncfs(Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC)).get());
   return {};
 }
 
@@ -168,6 +146,14 @@ std::expected<void, std::string> restore_files(const Common& common, const Deliv
     if (auto done = create_file(target, content, attributes_for(delivery, path)); !done) return done;
   }
   return {};
+}
+
+// If the backup does not have them, only those who need the file may read it.
+FileAttributes configuration_attributes(const Delivery& delivery) {
+  if (const auto saved = delivery.attributes.find(kConfigurationAttributes); saved != delivery.attributes.end())
+    return saved->second;
+  const bool has_dashboard = !setting_of(delivery, "dashboard").is_null() && !has_password(delivery.text);
+  return has_dashboard ? FileAttributes{0640, "", "hapair"} : FileAttributes();
 }
 
 }  // namespace hapair::cli

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iostream>
 #include <iterator>
+#include "agent/base/os/folders.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/health/hold_list.h"
 #include "agent/storage/disk_names.h"
@@ -62,6 +63,12 @@ StepResult install_files(const Common& common, const Delivery& delivery, const a
     if (auto done = prepare(config); !done) return done;  // what is derived from the key
   }
   if (auto done = install_file(node_name_file(common), delivery.node + "\n", 0644); !done) return done;
+  if (const auto given = delivery.attributes.find(kConfigurationAttributes);
+      given != delivery.attributes.end() && !path_exists(common.config)) {
+    FileAttributes attributes = given->second;
+    attributes.mode &= has_password(delivery.text) ? 0640U : 0644U;
+    if (auto done = create_file(common.config, delivery.text, attributes); !done) return done;
+  }
   const bool gets_password =
       has_password(delivery.text) && !has_password(read_file(common.config, ccm::kMaxConfigBytes).value_or("{}"));
   if (auto done = install_file(common.config, delivery.text, gets_password ? 0600 : delivery.mode); !done) return done;
@@ -248,7 +255,8 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   if (!staged.config()) return std::unexpected(joined(staged.config().error(), "; "));
   if (step == ApplyStep::plan) return plan_node(common, delivery, staged);
   if (step == ApplyStep::read_mailbox_mark) return as_json(mark_on_mailbox(*staged.config(), delivery.mailbox));
-  if (step == ApplyStep::collect_files) return as_json(collect_files(*staged.config(), delivery.more_files));
+  if (step == ApplyStep::collect_files)
+    return as_json(collect_files(*staged.config(), common.config, delivery.more_files));
   const StepResult done = change_node(common, step, delivery, *staged.config());
   if (!done) return std::unexpected(staged.shown({done.error()}).front());
   return nlohmann::json();

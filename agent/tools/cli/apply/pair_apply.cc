@@ -97,6 +97,8 @@ class PairApply {
       delivery.node = nodes_.at(node).name();
       delivery.text = request_.text;
       delivery.mode = file.st_mode & (new_password ? 0600U : 0644U);
+      if (request_.partner_file || !new_password)
+        delivery.attributes[kConfigurationAttributes] = request_.partner_file.value_or(attributes_of(file));
       delivery.key_fingerprint = key_file_fingerprint(key_file);
       delivery.file_fingerprint = (node == kOwnNode ? pair_.own : pair_.theirs).file_fingerprint;
       // Runs on both nodes at once wait for each other's lock, so one of them gives up first.

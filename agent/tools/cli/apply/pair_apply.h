@@ -38,6 +38,7 @@ struct ApplyRequest {
   std::string repeat_with = "repeat the command";
   std::string error_if_unchanged{};  // set if it is a mistake that both nodes have this file already
   bool only_removes = false;
+  std::optional<FileAttributes> partner_file{};  // for a partner that has no configuration; empty: as on this node
 };
 // The file that hapair init wrote for the partner.
 std::string partner_file_of(const Common& common, const agent::AgentConfig& config);

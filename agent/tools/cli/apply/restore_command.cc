@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <memory>
 #include <span>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/printable.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/backup_file.h"
@@ -91,6 +92,7 @@ class Restore {
     const auto pair = contact_restored_pair();
     if (!pair) return complain(common_, pair.error());
     ApplyRequest request{backup_.configuration, common_.json ? notes_ : std::vector<std::string>()};
+    request.partner_file = configuration_attributes(delivery_for(nodes_[1]));
     request.repeat_with = "repeat the command, or edit " + common_.config + " and run: hapair apply";
     return apply_request(common_, *pair, request, options);
   }
@@ -134,7 +136,8 @@ class Restore {
     }
     if (auto done = install_file(restore_marker(common_), checksum_, 0644); !done) return done;
     if (auto done = install_file(node_name_file(common_), nodes_[0].name() + "\n", 0644); !done) return done;
-    return install_file(common_.config, backup_.configuration, has_password(backup_.configuration) ? 0600 : 0644);
+    if (path_exists(common_.config)) return {};
+    return create_file(common_.config, backup_.configuration, configuration_attributes(delivery_for(nodes_[0])));
   }
 
   [[nodiscard]] std::expected<PairContact, Failure> contact_restored_pair() const {
