@@ -23,7 +23,7 @@ from world.timeline import Entry, from_client, from_power, from_records, from_st
 from world.world import AGENT_PROGRAM, CLUSTER_PROGRAMS, WORLD_PROGRAMS, Lock, World, check_machine
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PRESET = "dev"  # shared with tests/run
+PRESET = "dev" if os.path.exists(f"{ROOT}/build/dev/build.ninja") else "demo"  # a developer's build is reused
 START_PATIENCE_S = 60
 TAKEOVER_PATIENCE_S = 60
 GIVEBACK_PATIENCE_S = 90
