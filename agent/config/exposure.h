@@ -1,4 +1,4 @@
-// Finds files and settings through which an ordinary account could control the pair, or read its passwords.
+// Finds files in which an ordinary account could read the pair's passwords.
 #pragma once
 
 #include <string>

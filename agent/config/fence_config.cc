@@ -64,6 +64,7 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
   fencing.attempts = object.integer<int>("attempts");
   fencing.limit = object.integer<int>("limit");
   fencing.limit_within = object.milliseconds("limit_within_ms");
+  fencing.accept_suspend_risk = object.boolean("accept_suspend_risk", false);
   fencing.retry = object.milliseconds("retry_ms");
   object.finish();
   return fencing;

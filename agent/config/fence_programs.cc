@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "agent/config/fence_config.h"
+#include "agent/config/named_files.h"
 #include "agent/types/config_words.h"
 
 namespace hapair::agent {
@@ -88,7 +89,11 @@ void read_switch_options(ConfigObject& object, const ccm::PairConfig& pair, Fenc
   for (const char* name : {"ipaddr", "ip"}) {
     if (const auto host = fence_option(device, name)) device.address = comparable_address(std::string(*host));
   }
-  device.action = object.choice<FenceAction>("action", kActions);
+  // Any other device would give a node that is still running its disks back.
+  const StatusMeaning proof = proof_of_agent(std::string_view(device.program).substr(device.program.rfind('/') + 1));
+  const bool switches = proof == StatusMeaning::power || proof == StatusMeaning::machine;
+  device.action =
+      object.choice<FenceAction>("action", kActions, switches ? std::nullopt : std::optional(FenceAction::off));
 }
 
 std::string address_and_outlet(const FenceDeviceConfig& device) {
@@ -109,11 +114,17 @@ bool is_bmc_agent(const FenceDeviceConfig& device) {
 }
 
 ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
+  std::vector scripts{program};
+  for (const auto& [name, value] : device.options) {
+    const bool runs = name.ends_with("script") || name.ends_with("path");
+    if (std::string file = file_in_option(name, value); runs && !file.empty()) scripts.push_back(std::move(file));
+  }
   return {.argv = {std::move(program)},
           .environment = usual_environment(),
           .input = "",
           .timeout = device.timeout,
-          .what = fmt::format("fence by {}: {}", device.name, action)};
+          .what = fmt::format("fence by {}: {}", device.name, action),
+          .scripts = std::move(scripts)};
 }
 
 ProcessSpec fence_agent_call(const FenceDeviceConfig& device, std::string_view action) {

@@ -44,6 +44,7 @@ struct FencingConfig {
   Duration retry{};                             // between two rounds
   int limit = 0;                                // the most automatic fences within `limit_within`; 0: no limit
   Duration limit_within{};
+  bool accept_suspend_risk = false;
 };
 
 struct HeartbeatConfig {

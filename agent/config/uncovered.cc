@@ -29,7 +29,8 @@ std::string_view remedy_for(FailureKind kind, const AgentConfig& config) {
     case FailureKind::ccmd_lost:
       return manual ? kAutomatic : "add a power switch";
     case FailureKind::storage_stalled:
-      return config.takeover.storage_stalled ? "add a power switch" : "set takeover.storage_stalled_ms";
+      // Only a consumer of the client library can report a stall, and the key is the one sign that there is any.
+      return config.takeover.storage_stalled ? "add a power switch" : "";
     case FailureKind::poisoned:
       return "set ccm.poison.reset";
     case FailureKind::partner_and_mailbox_lost:

@@ -65,6 +65,7 @@ void AlertService::open_agents() {
   std::erase_if(alert_agents_, [](const auto& before) { return before->idle(); });
   alert_agents_.push_back(std::make_unique<AlertAgents>(
       loop_, runner_, config_.alerts, std::string("hapair-") + version(),
+      std::vector<std::string>{"/proc/self/exe", "--run-script"},
       [this](const std::string& sentence) { log_event_(Severity::warning, "alert-agent-failed", sentence); }));
 }
 

@@ -17,6 +17,7 @@
 #include <tuple>
 #include <utility>
 
+#include "agent/base/os/file_trust.h"
 #include "agent/config/agent_config.h"
 #include "agent/config/programs_missing.h"
 #include "agent/daemon/agent.h"
@@ -206,8 +207,12 @@ int main(int argc, char** argv) {
   app.add_option("--check-readiness", needs,
                  "print what this node lacks of these needs, then exit (used by the health checks)")
       .type_name("KIND:NAME:DETAIL ...");
+  std::string script;
+  app.add_option("--run-script", script, "run a program that no ordinary account can change (used for alert agents)")
+      .type_name("FILE");
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
+  if (!script.empty()) return hapair::agent::run_if_trusted(script);
   if (!address.empty()) {
     address.resize(8);
     return hapair::agent::run_address_action(

@@ -3,17 +3,15 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
-#include "agent/config/named_files.h"
 #include "agent/config/reload_rules.h"
 #include "ccm/config/early_boot_note.h"
 
 namespace hapair::agent {
 namespace {
 
-std::string signature_of(const std::string& file, bool with_content = true) {
+std::string signature_of(const std::string& file) {
   struct stat st{};
   if (::stat(file.c_str(), &st) != 0) return "missing;";
-  if (!with_content) return fmt::format("{} {} {};", st.st_mode, st.st_uid, st.st_gid);
   return fmt::format("{} {} {} {};", st.st_ino, st.st_size, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
 }
 
@@ -21,13 +19,8 @@ std::string signature_of(const std::string& file, bool with_content = true) {
 
 void FileWatch::look(const AgentConfig& active) {
   const std::string& file = active.source.file();
-  std::string signature =
-      signature_of(file) + signature_of(active.pair.key_file) + signature_of(file.substr(0, file.rfind('/')), false);
-  signature += signature_of(file + "~");
+  std::string signature = signature_of(file) + signature_of(active.pair.key_file) + signature_of(file + "~");
   for (const std::string& path : password_files(active)) signature += signature_of(path);
-  if (compared_with_ != active.document) trusted_ = trusted_files(active);
-  for (const std::string& path : trusted_)
-    signature += signature_of(path, false) + signature_of(path.substr(0, path.rfind('/')), false);
   if (signature == signature_ && compared_with_ == active.document) return;
   signature_ = signature;
   compared_with_ = active.document;

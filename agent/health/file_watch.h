@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
 #include <string>
 
 #include "agent/config/exposure.h"
@@ -28,7 +27,6 @@ class FileWatch {
  private:
   std::string key_fingerprint_;
   std::string signature_;
-  std::set<std::string> trusted_;  // of the active configuration
   std::shared_ptr<const nlohmann::json> compared_with_;
   std::uint16_t faults_ = 0;
   std::string problem_;

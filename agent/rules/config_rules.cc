@@ -7,6 +7,7 @@
 #include "agent/rules/disk_name_rules.h"
 #include "agent/rules/disk_record.h"
 #include "agent/rules/fence_option_rules.h"
+#include "agent/rules/trust_rules.h"
 #include "agent/rules/unmapped_paths.h"
 #include "agent/types/other/other_setup.h"
 #include "agent/types/outside/outside_uses.h"
@@ -57,6 +58,14 @@ void check_outside_uses(const AgentConfig& config, const RuleOptions& options, c
   }
 }
 
+// The other commands prepare the node themselves.
+void check_preparation(const AgentConfig& config, const RuleOptions& options, std::vector<std::string>& warnings) {
+  if (options.depth != cli::ReviewDepth::node || options.repairs != Repairs::by_prepare) return;
+  for (const cli::PreparationStep& step : cli::pending_preparation(config.pair, config.pools)) {
+    if (step.urgent) warnings.push_back("run hapair prepare, to " + step.what);
+  }
+}
+
 }  // namespace
 
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) {
@@ -67,6 +76,7 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   const auto refuse = [&](ResourceId id, const std::string& text) {
     problems.push_back(config.source.remark(fmt::format("pools[{}].resources[{}]", id.pool, id.resource), text));
   };
+  check_preparation(config, options, result.found.warnings);
   check_agent_kinds(config, problems);
   for (const auto& [resource, text] : find_unmapped_paths(config.pools, options.members)) refuse(resource, text);
   for (const Conflict& conflict : result.conflicts)
@@ -75,6 +85,8 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   std::ranges::move(kernel_disk_names(config), std::back_inserter(problems));
   check_outside_uses(config, options, result.found);
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
+  std::ranges::move(changeable_files(config), std::back_inserter(problems));
+  std::ranges::move(pools_open_to_a_resume(config), std::back_inserter(problems));
   check_fence_options(config, options.expected_files, result.found);
   return result;
 }

@@ -265,7 +265,7 @@ class Flags(Start):
         said = self.init("--force", "--without", "power-on").stdout
         self.assertIn("loses mains power", said)
         self.assertIn('is switched off\n    remedy: set "action": "cycle"', said)
-        self.assertNotIn('"action"', self.read("hapair.json"))
+        self.assertIn('"action": "off"', self.read("hapair.json"))
         self.assertEqual(self.init("--force", "--without", "everything").returncode, 2)
 
     def test_what_a_script_reads(self):

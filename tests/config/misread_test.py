@@ -93,8 +93,8 @@ class Misread(recipes_test.WithAgents):
             self.file.write_text(text.replace(old, new))
             for mode in (0o755, 0o757):
                 path.chmod(mode)
-                warnings = json.loads(self.files.run("check", "--json", self.file).stdout)["warnings"]
-                self.assertEqual(any(f"other accounts can change {path}" in each for each in warnings), mode == 0o757)
+                problems = json.loads(self.files.run("check", "--json", self.file).stdout)["problems"]
+                self.assertEqual(any(f"other accounts can change {path}" in each for each in problems), mode == 0o757)
 
     def test_other_storage_under_an_old_name_gets_a_new_identity(self):
         for service, keys in (("iscsi", ""), ("nvme", ""), ("nfs", ",directory=/srv/p,export=/srv/p/x *(rw)")):

@@ -110,9 +110,10 @@ class Access(smb_test.WithPair):
         pair.shell("beta", f"chmod 600 {FILE}")
         options = '"hexadecimal_kg": "0123abcd", "odd": "unknown-value"'
         pair.shell("alpha", f"""sed -i 's/"ip": "10.0.0.1[12]"/&, {options}/' {FILE}; chmod 666 {FILE}""")
-        for text in ("other accounts can change", "every account can read the passwords"):
-            self.assertIn(text, self.warnings("alpha"))
-            pair.wait_health("beta", text)
+        self.assertIn("other accounts can change", pair.run("alpha", "hapair", "reload").stderr)
+        self.assertIn("every account can read the passwords", self.warnings("alpha"))
+        pair.wait_health("beta", "every account can read the passwords")
+        pair.shell("alpha", f"chmod 644 {FILE}")
         pair.hapair("alpha", "apply", *pair.via)
         self.assertEqual(pair.shell("beta", f"stat -c %a {FILE} {FILE}~").split(), ["600", "600"])
         pair.hapair("alpha", "report", "--output", f"{pair.folder}/report.tar.gz")
@@ -130,14 +131,6 @@ class Access(smb_test.WithPair):
         self.assertEqual(pair.shell("beta", f"stat -c %a {FILE}"), "600\n")
         pair.shell("alpha", f"cp {FILE} {FILE}~; chmod 644 {FILE}~; chmod 600 {FILE}")
         pair.wait_health("beta", f"the passwords in {FILE}~")
-
-    def test_dashboard_actions_without_users_are_flagged(self):
-        self.start_pair()
-        self.pair.shell("alpha", f"""sed -i 's/^  "pools"/"dashboard": {{"actions": true}}, &/' {FILE}""")
-        self.assertIn("through the dashboard", self.warnings("alpha"))
-        self.pair.wait_health("alpha", "through the dashboard")
-        self.pair.shell("alpha", f"""sed -i 's/"actions": true/&, "operations": ["fence-test"]/' {FILE}""")
-        self.assertNotIn("through the dashboard", self.warnings("alpha"))
 
     def test_a_stranger_learns_nothing_and_the_last_client_cannot_be_removed(self):
         pair = self.pair

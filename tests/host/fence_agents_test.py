@@ -34,7 +34,8 @@ def proxmox(node):
 class Agents(fencing_test.Pair):
     def start_with(self, device, prepare=lambda: None):
         def change(node, configuration):
-            configuration["fencing"]["devices"] = [{"name": "power"} | device(partner_of(node))]
+            configuration["fencing"]["devices"] = [{"name": "power", "action": "off"} | device(partner_of(node))]
+            configuration["fencing"]["accept_suspend_risk"] = True
 
         def start_server():
             self.folder = Path(self.world.layout.base, "power-api")
@@ -104,9 +105,6 @@ class Redfish(Agents):
 class VirtualMachines(Agents):
     def test_a_suspended_machine_is_not_taken_for_off_and_a_hung_one_is_stopped(self):
         self.start_with(proxmox)
-        checked = self.hapair("alpha", "check")
-        self.assertIn('give pool-a a resource of type "scsi:reservation"',
-                      " ".join((checked.stdout + checked.stderr).split()))
         since_ns = now_ns()
         self.set_trouble("beta", "suspended")
         disturbances.pause(self.nodes["beta"], 2)

@@ -59,7 +59,7 @@ class Pair(unittest.TestCase):
         """hapaird still starts with a device that a reload refuses."""
         path = Path(self.world.layout.node(node, "etc/hapair/hapair.json"))
         configuration = json.loads(path.read_text())
-        configuration["fencing"]["devices"] = [{"name": "power"} | device]
+        configuration["fencing"]["devices"] = [{"name": "power", "action": "off"} | device]
         path.write_text(json.dumps(configuration, indent=1))
         done = self.hapair(node, "reload")
         self.assertEqual(done.returncode, 1 if refusal else 0, done.stderr)

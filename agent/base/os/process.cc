@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "agent/base/os/capture.h"
+#include "agent/base/os/file_trust.h"
 #include "agent/base/os/printable.h"
 #include "agent/base/os/process_table.h"
 #include "agent/base/os/spawn.h"
@@ -65,9 +66,7 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   if (!out) return std::unexpected(out.error());
   auto err = make_pipe();
   if (!err) return std::unexpected(err.error());
-  std::vector<std::string> words = spec.argv;
-  if (spec.may_hang) words.insert(words.begin(), {"/bin/sh", "-c", R"(exec "$0" "$@")"});
-  const auto pid = spawn({.argv = std::move(words),
+  const auto pid = spawn({.argv = spec.argv,
                           .environment = spec.environment,
                           .in = input->get(),
                           .out = out->write_end.get(),
@@ -87,6 +86,13 @@ std::expected<Spawned, int> spawn_with_pipes(const ProcessSpec& spec) {
   spawned.out = std::move(out->read_end);
   spawned.err = std::move(err->read_end);
   return spawned;
+}
+
+std::string refusal_of(const ProcessSpec& spec) {
+  for (const std::string& script : spec.scripts) {
+    if (const auto trusted = check_trusted(script); !trusted) return trusted.error();
+  }
+  return {};
 }
 
 // Call only before the child is reaped, because its group ID may be reused afterwards.
@@ -127,11 +133,13 @@ class SystemProcess final : public RunningProcess {
     result_.started_at = runner.clock_->now();
     token_ = runner.ledger_.begin(spec_.what);
     if (!token_.empty()) spec_.environment.push_back(ActionLedger::setting_of(token_));
-    auto spawned = spawn_with_pipes(spec_);
+    const std::string refusal = refusal_of(spec_);
+    auto spawned = refusal.empty() ? spawn_with_pipes(spec_) : std::unexpected(EACCES);
     if (!spawned) {
       result_.end = ProcessResult::End::could_not_start;
       result_.code = spawned.error();
-      result_.reason = spec_.argv[0] + " could not be started: " + std::strerror(spawned.error());
+      result_.reason =
+          spec_.argv[0] + " could not be started: " + (refusal.empty() ? std::strerror(spawned.error()) : refusal);
       timer_ = call_soon(runner.loop_, on_not_started, this);
       return;
     }

@@ -38,9 +38,8 @@ struct ProcessSpec {
   std::string input;                     // what it reads from its standard input
   Duration timeout{};
   std::string what{};  // "pool-a/fs start", for the ledger
-  // The program may be on a hung file system, so a shell executes it and the loop never blocks. If it cannot be
-  // started, the shell exits with 126 or 127.
-  bool may_hang = false;
+  // Scripts of the administrator that this runs. It is not started if an ordinary account could change one.
+  std::vector<std::string> scripts{};
   // Send SIGINT in place of SIGTERM at the timeout, and of SIGKILL on destruction. The program must then exit.
   bool interrupt = false;
   // Time in which the program or a child runs, or waits for a CPU, does not count against the timeout. The program is

@@ -72,6 +72,7 @@ void Vetoes::run_next(PoolIndex pool) {
       .input = "",
       .timeout = veto.timeout,
       .what = config.name.text() + " veto " + veto.name,
+      .scripts = {veto.program.front()},
       .patient = true};
   round.running = runner_->run(std::move(spec), [this, pool](const ProcessResult& result) { answered(pool, result); });
 }

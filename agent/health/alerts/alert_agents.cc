@@ -22,11 +22,12 @@ std::vector<std::string> secrets_of(const AlertAgentConfig& config) {
 }  // namespace
 
 AlertAgents::AlertAgents(sd_event* loop, ProcessRunner& runner, std::vector<AlertAgentConfig> configs,
-                         std::string version, Trouble trouble)
+                         std::string version, std::vector<std::string> launcher, Trouble trouble)
     : loop_(loop),
       runner_(&runner),
       configs_(std::move(configs)),
       version_(std::move(version)),
+      launcher_(std::move(launcher)),
       trouble_(std::move(trouble)),
       agents_(configs_.size()) {}
 
@@ -75,12 +76,12 @@ void AlertAgents::run_next(std::size_t index) {
   const AlertAgentConfig& config = configs_[index];
   const Waiting next = std::move(agent.waiting.front());
   agent.waiting.pop_front();
-  ProcessSpec spec{.argv = {config.path},
+  ProcessSpec spec{.argv = launcher_,
                    .environment = alert_environment(next.alert, config, next.sequence, version_),
                    .input = "",
                    .timeout = config.timeout,
-                   .what = "alert agent " + config.path,
-                   .may_hang = true};
+                   .what = "alert agent " + config.path};
+  spec.argv.push_back(config.path);
   agent.running = runner_->run(std::move(spec), [this, index](const ProcessResult& result) { ended(index, result); });
 }
 

@@ -25,9 +25,10 @@ class AlertAgents {
   // Reports a failed agent. Called from the loop, or from within send().
   using Trouble = std::function<void(const std::string& sentence)>;
 
-  // `loop` and `runner` must outlive this. `version` becomes CRM_alert_version.
+  // `loop` and `runner` must outlive this. `version` becomes CRM_alert_version. `launcher` executes the program that
+  // follows it, so that the loop never touches a file system that may hang.
   AlertAgents(sd_event* loop, ProcessRunner& runner, std::vector<AlertAgentConfig> configs, std::string version,
-              Trouble trouble);
+              std::vector<std::string> launcher, Trouble trouble);
   AlertAgents(const AlertAgents&) = delete;
   AlertAgents& operator=(const AlertAgents&) = delete;
 
@@ -58,6 +59,7 @@ class AlertAgents {
   ProcessRunner* runner_;
   std::vector<AlertAgentConfig> configs_;
   std::string version_;
+  std::vector<std::string> launcher_;
   Trouble trouble_;
   std::vector<Agent> agents_;
   std::uint64_t sequence_ = 0;

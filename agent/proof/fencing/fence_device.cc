@@ -44,6 +44,8 @@ FenceDevice::FenceDevice(Context context, const FenceDeviceConfig& config, Trust
 void FenceDevice::update_plan() {
   DevicePlan& plan = state_.plan();
   plan.status = contract_.status;
+  // "cycle" is the default, and opening a port again would give a running partner its disks back.
+  if (plan.status == StatusMeaning::access && plan.stays_off_if_found_off) plan.reboots = false;
   plan.timeout = config_.timeout;
   plan.unusable_because.clear();
   for (const FenceFinding& finding : contract_.findings) append_item(plan.unusable_because, finding.text, " | ");

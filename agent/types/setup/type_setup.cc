@@ -68,9 +68,6 @@ CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& po
       for (const TypeSetup* setup : type_setups()) setup->check(pools[p].resources[r], review);
     }
   }
-  for (const PreparationStep& step : review.on_node() ? pending_preparation(pair, pools) : Steps()) {
-    if (step.urgent) review.found.warnings.push_back("run hapair prepare, to " + step.what);
-  }
   return review.found;
 }
 

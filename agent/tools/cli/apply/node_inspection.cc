@@ -154,9 +154,7 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
   }
   CheckFindings& found = checked.found;
   std::ranges::move(found.problems, std::back_inserter(plan.problems));
-  for (std::string& warning : found.warnings) {
-    if (!warning.starts_with("run hapair prepare")) plan.warnings.push_back(std::move(warning));
-  }
+  std::ranges::move(found.warnings, std::back_inserter(plan.warnings));
   if (const std::set<std::string> packages = missing_packages(next.pools); !packages.empty())
     plan.problems.push_back("packages are missing; run there: apt install " + joined(packages, " "));
   check_link_addresses(next, plan);

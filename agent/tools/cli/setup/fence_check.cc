@@ -28,17 +28,6 @@ auto with_device(const agent::FenceDeviceConfig& config, void (agent::FenceDevic
   return read(device);
 }
 
-void add_unreserved_pools(const agent::AgentConfig& config, std::vector<agent::FenceFinding>& findings) {
-  for (const agent::PoolConfig& pool : config.pools) {
-    if (std::ranges::count(pool.resources, agent::ResourceKind::reservation, &agent::ResourceConfig::kind) > 0)
-      continue;
-    findings.push_back({.key = "agent",
-                        .text = fmt::format("a suspended or migrated machine also reads as \"off\", and would write to "
-                                            "{0} when it resumes; give {0} a resource of type \"scsi:reservation\"",
-                                            pool.name.view())});
-  }
-}
-
 void add_daemon_findings(const agent::AgentConfig& config, std::vector<std::string>& warnings) {
   const OptionalStatus status = optional_status({.config = config.source.file(), .socket = config.control_socket()});
   if (!status || status->configuration().file() != config.source.file()) return;
@@ -54,11 +43,8 @@ void add_daemon_findings(const agent::AgentConfig& config, std::vector<std::stri
 CheckFindings check_fence_devices(const agent::AgentConfig& config) {
   CheckFindings check;
   for (const agent::FenceDeviceConfig& device : config.fencing.devices) {
-    const auto findings = with_device(device, &agent::FenceDevice::inspect, [&config](const agent::FenceDevice& read) {
-      std::vector<agent::FenceFinding> all = read.findings();
-      if (read.contract().status == agent::StatusMeaning::machine) add_unreserved_pools(config, all);
-      return all;
-    });
+    const auto findings = with_device(device, &agent::FenceDevice::inspect,
+                                      [](const agent::FenceDevice& read) { return read.findings(); });
     for (const agent::FenceFinding& finding : findings) {
       const std::string key = fmt::format("fencing.devices[{}].{}", device.position, finding.key);
       (finding.error ? check.problems : check.warnings).push_back(config.source.remark(key, finding.text));

@@ -107,7 +107,7 @@ std::string ccm_text(const PairPlan& plan, Side side) {
 std::string fence_text(const PlannedFence& fence, bool powers_on) {
   return fmt::format(R"(      {{"name": "power", "{}": {}, {}"options": {}}})",
                      fence.agent == "ipmi" ? "type" : "agent", in_json(fence.agent),
-                     powers_on ? R"("action": "cycle", )" : "", options_json(fence));
+                     powers_on ? R"("action": "cycle", )" : R"("action": "off", )", options_json(fence));
 }
 
 std::string fencing_text(const PairPlan& plan, const std::optional<PlannedFence>& fence) {
@@ -116,7 +116,8 @@ std::string fencing_text(const PairPlan& plan, const std::optional<PlannedFence>
   if (plan.fences_by_disks) devices.emplace_back(R"(      {"name": "disks", "type": "scsi"})");
   return "  // Devices that stop the partner, in the order in which they are tried\n  \"fencing\": {\n    \"devices\": "
          "[\n" +
-         comma_lines(devices) + "\n    ]\n  }";
+         comma_lines(devices) + "\n    ]" + (plan.accepts_suspend_risk ? ",\n    \"accept_suspend_risk\": true" : "") +
+         "\n  }";
 }
 
 }  // namespace

@@ -55,6 +55,7 @@ struct PairPlan {
   std::string watchdog{};  // for leases; empty: there are none
   bool fences_by_disks = false;
   bool powers_on = false;
+  bool accepts_suspend_risk = false;
   std::string partner_watchdog{};         // empty: the same as `watchdog`
   int first_drbd_minor = 100;             // above those that administrators usually choose
   std::chrono::seconds watchdog_floor{};  // the shortest timeout that both watchdogs grant

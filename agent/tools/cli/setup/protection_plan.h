@@ -13,8 +13,8 @@
 namespace hapair::cli {
 
 // The values of --without.
-inline constexpr std::array<std::string_view, 4> kProtections{"reservations", "leases", "client-heartbeats",
-                                                              "power-on"};
+inline constexpr auto kProtections = std::to_array<std::string_view>(
+    {"reservations", "leases", "client-heartbeats", "power-on", "suspend-safety", "fencing"});
 
 struct ProtectionProbes {
   // Returns why the disks of a ResourceConfig::storage item cannot be reserved; empty if they can.

@@ -14,7 +14,7 @@ CheckFindings check_readiness(const agent::AgentConfig& config) {
     const auto call =
         agent::readiness_call(config.places.daemon_program, needs, agent::rehearsal_input(config.pools[i]));
     for (const agent::ReadinessGap& gap : agent::readiness_in(agent::run_to_end(call)).gaps) {
-      if (gap.command == agent::kPrepareCommand) continue;  // check_types() lists each step of the preparation
+      if (gap.command == agent::kPrepareCommand) continue;  // check_rules() lists each step of the preparation
       found.warnings.push_back(config.source.remark(
           fmt::format("pools[{}]", i), fmt::format("{} {} on this node: {}; {}", config.pools[i].name.view(),
                                                    gap.blocks ? "cannot start" : "has a problem", gap.text,

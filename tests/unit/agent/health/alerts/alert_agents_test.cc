@@ -19,6 +19,8 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
 
+const std::vector<std::string> kLauncher{"/usr/bin/env"};
+
 ClusterAlert lost() {
   return {.kind = ClusterAlert::Kind::node, .node = "beta", .task = "", .desc = "lost", .resource = ""};
 }
@@ -47,7 +49,7 @@ class TheAlertAgents : public testing::Test {
   }
   AlertAgents& agents() {
     if (!agents_) {
-      agents_ = std::make_unique<AlertAgents>(loop_.get(), runner_, configs_, "hapair-test",
+      agents_ = std::make_unique<AlertAgents>(loop_.get(), runner_, configs_, "hapair-test", kLauncher,
                                               [this](const std::string& sentence) { troubles_.push_back(sentence); });
     }
     return *agents_;
@@ -148,7 +150,7 @@ TEST_F(TheAlertAgents, ThatAreGoneAreAFailure) {
 TEST_F(TheAlertAgents, AreStartedWhenTheLoopHasNothingElseToDo) {
   add("slow", "echo $CRM_alert_node_sequence >>$CRM_alert_recipient");
   CountingRunner counting(runner_);
-  AlertAgents agents(loop_.get(), counting, configs_, "hapair-test", [](const std::string&) {});
+  AlertAgents agents(loop_.get(), counting, configs_, "hapair-test", kLauncher, [](const std::string&) {});
   agents.send(lost());
   EXPECT_EQ(counting.runs, 0);
   int turns = 0;
