@@ -145,6 +145,23 @@ void refuse_emptied_lists(const PoolConfig& active, const PoolConfig& next, Line
   }
 }
 
+// Earlier releases wrote no list for a pool that admits every host. Such a pool keeps its clients, but gets nothing
+// new.
+void refuse_unnamed_clients(const AccessList& active, const PoolConfig& next, Lines& refusals) {
+  for (const ResourceConfig& resource : next.resources) {
+    const ResourceType& type = type_of(resource);
+    if (resource.provider != "hapair" || type.traits.access_parameter.empty() || !listed_clients(resource).empty())
+      continue;
+    for (const auto& [object, grants] : type.access(resource)) {
+      if (active.contains(object)) continue;
+      refusals.push_back(
+          fmt::format(R"({}/{}: every host could use {}; first name the clients in {}, or write "*" there for all)",
+                      next.name.view(), resource.name, object, type.traits.access_parameter));
+      break;
+    }
+  }
+}
+
 }  // namespace
 
 AccessChange access_change(const PoolList& active, const PoolList& next) {
@@ -157,8 +174,9 @@ AccessChange access_change(const PoolList& active, const PoolList& next) {
         continue;
       refuse_emptied_lists(*old, pool, change.refusals);
     }
-    AccessComparison(pool.name.text(), old == active.end() ? AccessList() : access_of(*old), access_of(pool), change)
-        .run();
+    AccessList before = old == active.end() ? AccessList() : access_of(*old);
+    refuse_unnamed_clients(before, pool, change.refusals);
+    AccessComparison(pool.name.text(), std::move(before), access_of(pool), change).run();
   }
   return change;
 }

@@ -7,7 +7,7 @@ namespace hapair::agent {
 
 struct AccessChange {
   Lines widenings;  // a sentence for each client that gains a right
-  Lines refusals;   // removals that would have that effect
+  Lines refusals;   // changes that would grant it to clients that they do not name
 };
 
 AccessChange access_change(const PoolList& active, const PoolList& next);

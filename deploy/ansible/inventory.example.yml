@@ -12,6 +12,6 @@ hapair:
       ipmi-password: "{{ vault_bmc_password }}"
     hapair_pools:
       - name: files
-        settings: home=alpha,device=/dev/disk/by-id/scsi-files,directory=/srv/files,ip=192.0.2.10/24,service=nfs
+        settings: home=alpha,device=/dev/disk/by-id/scsi-files,directory=/srv/files,ip=192.0.2.10/24,service=nfs,clients=192.0.2.3
         shares:
           - clients=198.51.100.0/24(ro)

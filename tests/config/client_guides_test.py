@@ -12,13 +12,13 @@ import recipes_test
 
 GOLDEN = Path(__file__).resolve().parent / "recipes/clients.txt"
 CLIENTS = ("proxmox", "libvirt", "esxi", "windows")
-POOLS = ("lvm=vg0/data,directory=/srv/a,ip=192.0.2.10/24,service=nfs",
+POOLS = ("lvm=vg0/data,directory=/srv/a,ip=192.0.2.10/24,service=nfs,clients=192.0.2.0/24",
          "lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs,clients=*(rw,no_root_squash),versions=4.0,4.1",
-         "lvm=vg2/data,directory=/srv/c,ip=192.0.2.12/24,service=smb,share=Bob's files",
-         "lvm=vg3/data,ip=192.0.2.13/24,service=iscsi,target=iqn.2026-01.org.example:a,block_size=4096",
-         "lvm=vg4/data,state=/dev/vg4/state,ip=192.0.2.14/24,ip=2001:db8::14/64,service=iscsi,block_size=512,"
+         "lvm=vg2/data,directory=/srv/c,ip=192.0.2.12/24,service=smb,clients=*,share=Bob's files",
+         "lvm=vg3/data,ip=192.0.2.13/24,service=iscsi,clients=*,target=iqn.2026-01.org.example:a,block_size=4096",
+         "lvm=vg4/data,state=/dev/vg4/state,ip=192.0.2.14/24,ip=2001:db8::14/64,service=iscsi,clients=*,block_size=512,"
          "target=iqn.2026-01.org.example:b",
-         "lvm=vg5/data,ip=192.0.2.15/24,service=nvme,target=nqn.2026-01.org.example:c")
+         "lvm=vg5/data,ip=192.0.2.15/24,service=nvme,clients=*,target=nqn.2026-01.org.example:c")
 
 
 class ClientGuides(recipes_test.WithAgents):

@@ -12,7 +12,8 @@ EX_CONFIG = 78
 OTHER_USERS = {
     "a pool": ["--pool", f"name=plain,home=beta,device={DISK},directory=/srv/plain"],
     "a partition": ["--pool", f"name=plain,home=beta,device={DISK}-part1,directory=/srv/plain"],
-    "a LUN": ["--pool", f"name=luns,home=beta,device=/dev/disk/by-id/two,lun={DISK},ip=192.0.2.10,service=iscsi"],
+    "a LUN": ["--pool", f"name=luns,home=beta,device=/dev/disk/by-id/two,lun={DISK},ip=192.0.2.10,service=iscsi,"
+              "clients=*"],
     "the mailbox": ["--mailbox", DISK],
 }
 

@@ -64,7 +64,6 @@ class AsTyped(Start):
                 ({"pool": 'directory="/srv/a,b"'}, '"/srv/a,b"'),
                 ({"pool": nfs + "clients=10.1.0.5,clients=10.1.0.6"}, '"10.1.0.5 10.1.0.6"'),
                 ({"pool": nfs + "clients=10.1.0.5, 10.1.0.6(ro,all_squash)"}, '"10.1.0.5,10.1.0.6(ro,all_squash)"'),
-                ({"pool": nfs + "ip=2001:db8::10/64"}, '"clients": "192.0.2.0/24 2001:db8::/64"'),
                 ({"fence": 'username=u password="two words"'}, '"password": "two words"'),
                 ({"fence": "password=it's\"x"}, '"password": "it\'s\\"x"'),
                 ({"fence": "ip=10.0.0.12, password=x, username=u"}, '{"ip": "10.0.0.12", "password": "x", "username": "u"}'),
@@ -100,7 +99,7 @@ class AsTyped(Start):
                 self.assertNotIn("hunter2", done.stdout + done.stderr)
 
     def test_nfs_options_must_say_whether_clients_may_write(self):
-        _, text = self.written(pool="directory=/srv/p,service=nfs,ip=192.0.2.10/24")
+        _, text = self.written(pool="directory=/srv/p,service=nfs,ip=192.0.2.10/24,clients=10.1.0.5")
         file = self.files.write("edited.json", re.sub(r'"options": "rw[^"]*"', '"options": "no_root_squash"', text))
         self.assertIn("add rw or ro", self.files.run("check", file).stderr)
 
@@ -333,12 +332,16 @@ class AtATerminal(Start):
             (r"Service \(.*: ", "nvme"), (r"needs a ZFS volume.*\n.*Service \(.*: ", "nfs"),
             (r"Mount point \[/tank\]: ", ""),
             (r"Service address .*: ", ""), (r"found nothing; .*\n.*Service address .*: ", "192.0.2.10/24"),
+            (r"Clients, such as 192.*: ", ""), (r"found nothing; .*\n.*Clients, .*: ", "192.0.2.5, 192.0.2.6(ro)"),
             (r"Disk that beta normally serves .*: ", "lvm=vg"), (r"GROUP/VOLUME, .*\n.*serves .*: ", "lvm=vg/data"),
-            (r"Pool name .*: ", ""), (r"Service \(.*: ", "iscsi"), (r"Service address .*: ", "192.0.2.11/24")],
+            (r"Pool name .*: ", ""), (r"Service \(.*: ", "iscsi"), (r"Service address .*: ", "192.0.2.11/24"),
+            (r"Clients, such as iqn.*: ", "iqn.2026-01.org.example:c")],
             "--pair", "lab", "--node", "alpha", "--partner", "beta", "--link", "10.11.0.1=10.11.0.2", "--fence", "none",
             "--mailbox", "/dev/disk/by-id/wwn-9")
         self.assertEqual(code, 0, screen)
         self.assertIn("On a client:\n  mount -t nfs 192.0.2.10:/tank /mnt/pool-a\n  iscsiadm ", screen)
+        self.assertIn("/tank is exported to 192.0.2.5 (read and write), 192.0.2.6 (read)", screen)
+        self.assertIn("pool-b: iqn.2026-01.org.example:c may read and write", screen)
         self.assertIn('"0 /dev/vg/data serial=', self.read("hapair.json"))
         self.assert_belong_together()
 

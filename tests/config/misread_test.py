@@ -11,7 +11,8 @@ from pathlib import Path
 import recipes_test
 
 FILES = "device=/dev/disk/by-id/x,directory=/srv/p"
-ISCSI = "device=/dev/disk/by-id/x,ip=192.0.2.10/24,service=iscsi"
+ISCSI = "device=/dev/disk/by-id/x,ip=192.0.2.10/24,service=iscsi,clients=*"
+SMB = f"{FILES},ip=192.0.2.10/24,service=smb,clients=10.1.0.0/24"
 USAGE, EX_CONFIG = 2, 78
 
 
@@ -34,21 +35,19 @@ class Misread(recipes_test.WithAgents):
         for pool, code, text in (
                 (f"{FILES} ip=192.0.2.10/24 service=nfs", USAGE, "by commas"),
                 (f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24 ro", EX_CONFIG, "192.0.2.0/24(ro)"),
-                (f"{FILES},ip=192.0.2.10/24,service=smb,share=docs ro", EX_CONFIG, "docs(ro)"),
-                (f"{FILES},ip=192.0.2.10/24,service=smb,share=docs ro(user=alice)", EX_CONFIG, "docs(ro)"),
+                (f"{SMB},share=docs ro", EX_CONFIG, "docs(ro)"),
+                (f"{SMB},share=docs ro(user=alice)", EX_CONFIG, "docs(ro)"),
                 (f"{FILES},ip=192.0.2.10/24,service=smb,clients=10.1.0.0/24 ro", EX_CONFIG, "docs(ro)"),
                 *((f"{FILES},ip=192.0.2.10/24,service={service},clients=10.1.0.0/24 EXCEPT 10.1.0.3", EX_CONFIG,
                    "excludes nobody") for service in ("nfs", "smb")),
                 (f"{FILES};ip=192.0.2.10/24", USAGE, "by commas"),
-                *((f"{FILES},ip=192.0.2.10/24,service=smb,share={share}", EX_CONFIG, text) for share, text in (
+                *((f"{SMB},share={share}", EX_CONFIG, text) for share, text in (
                     ("forms(writer=bob)", "ro,writer=bob"), ("forms:ro", "docs(ro)"), ("forms read only", "docs(ro)"),
                     ("forms(user=alice bob)", "user=alice,user=bob"))),
-                (f"{FILES},ip=192.0.2.10/24,service=smb,share=B\udcfcro", USAGE, "not UTF-8"),
+                (f"{SMB},share=B\udcfcro", USAGE, "not UTF-8"),
                 (f"{FILES},ip=192.0.2.10/24,service=nfs,export=/srv/p/my files 10.1.0.5(rw)", EX_CONFIG, "in quotes"),
                 (f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24 10.1.0.9/24(ro)", EX_CONFIG,
                  "same network"),
-                (f"{FILES},ip=192.0.2.10/32,service=nfs", USAGE, "give clients="),
-                (f"{FILES},ip=192.0.2.10/2,service=nfs", USAGE, "192.0.0.0/2"),
                 (f"{FILES},ip=127.0.0.9/8", EX_CONFIG, "loopback"),
                 (f"{FILES},ip=224.0.0.1/24", EX_CONFIG, "multicast"),
                 (f"{FILES},ip=ff02::1/64", EX_CONFIG, "multicast"),
@@ -62,11 +61,29 @@ class Misread(recipes_test.WithAgents):
         said = self.said(f'{FILES},export="/srv/p/my files" 10.1.0.5(rw,sync),ip=192.0.2.10/24,service=nfs', 0)
         self.assertIn("/srv/p/my files is exported to 10.1.0.5 (read and write)", said)
 
+    def test_a_pool_without_clients_is_refused_with_a_setting_that_works(self):
+        for service in ("nfs,directory=/srv/p", "smb,directory=/srv/p,share=docs", "iscsi", "nvme"):
+            pool = f"device=/dev/disk/by-id/x,ip=192.0.2.10/24,service={service}"
+            self.said(f'{pool},clients=" "', USAGE)
+            setting = re.search(r"clients=\S+", self.said(pool, USAGE))[0]
+            self.assertFalse(self.file.exists())
+            self.assertIn(re.split("[=,]", setting)[1], self.said(f"{pool},{setting}", 0))
+            self.file.unlink()
+
+    def test_a_folder_cannot_give_less_than_the_export_above_it(self):
+        pool = f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24,export=/srv/p/hr "
+        for clients in ("10.1.0.7(rw)", "*(ro)"):
+            said = " ".join(self.said(pool + clients, EX_CONFIG).split())
+            self.assertIn("10.1.0.0/24 can use /srv/p/hr through the export of /srv/p", said)
+            self.assertIn("also to 10.1.0.0/24 (read and write) through /srv/p", said)
+        self.said(pool + "10.1.0.0/24(rw) 10.2.0.7(ro)", 0)
+
     def test_an_open_target_is_named_unless_that_was_asked_for(self):
         warning = "can read and write its disks"
-        self.assertIn(warning, self.said(ISCSI, 0))
-        self.assertNotIn(warning, self.said(f"{ISCSI},clients=*", 0))
-        self.assertIn("no host may", self.said(f"{ISCSI},clients=none", 0))
+        self.assertNotIn(warning, self.said(ISCSI, 0))
+        self.file.write_text(re.sub(r'"initiators": "\*",', "", self.file.read_text()))
+        self.assertIn(warning, " ".join(json.loads(self.files.run("check", "--json", self.file).stdout)["warnings"]))
+        self.assertIn("no host may", self.said(ISCSI.replace("*", "none"), 0))
         self.file.write_text(self.file.read_text().replace('"initiators": "none"', '"initiators": []'))
         self.assertIn("an empty list admits every host", self.files.run("check", self.file).stderr)
 
@@ -79,7 +96,7 @@ class Misread(recipes_test.WithAgents):
 
     def test_a_program_or_setting_that_others_can_change_is_named(self):
         script, include = (Path(self.files.write(f"open/{name}", "#!/bin/sh\n")) for name in ("script", "include"))
-        self.said(f"{FILES},ip=192.0.2.10/24,service=smb", 0)
+        self.said(SMB, 0)
         text = self.file.read_text()
         for old, new, path in (
                 ('"pools":', f'"alerts": [{{"path": "{script}"}}], "pools":', script),
@@ -97,7 +114,8 @@ class Misread(recipes_test.WithAgents):
                 self.assertEqual(any(f"other accounts can change {path}" in each for each in warnings), mode == 0o757)
 
     def test_other_storage_under_an_old_name_gets_a_new_identity(self):
-        for service, keys in (("iscsi", ""), ("nvme", ""), ("nfs", ",directory=/srv/p,export=/srv/p/x *(rw)")):
+        for service, keys in (("iscsi", ",clients=*"), ("nvme", ",clients=*"),
+                              ("nfs", ",directory=/srv/p,export=/srv/p/x *(rw)")):
             def identities(storage, service=service, keys=keys):
                 said = self.said(f"{storage},ip=192.0.2.10/24,service={service}{keys}", 0)
                 return set(re.findall(r"(?:serial|uuid|fsid)=([\w-]+)", self.file.read_text())), said
@@ -109,7 +127,7 @@ class Misread(recipes_test.WithAgents):
                     second, said = identities(other)
                     self.assertIn("gets a new identity", said)
                     self.file.unlink()
-                    self.assertEqual(len(first | second | identities(one)[0]), 3 * (2 if keys else 1))
+                    self.assertEqual(len(first | second | identities(one)[0]), 3 * (2 if service == "nfs" else 1))
 
     def test_chap_files(self):
         quoted = self.secret_file(b'user "a-long-random-secret"')

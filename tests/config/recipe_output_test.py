@@ -17,10 +17,10 @@ STORAGE = {"disk": "device=/dev/disk/by-id/one", "lvm": "lvm=vg0/data", "zfs": "
 TWO_ADDRESSES = "ip=192.0.2.10/24,ip=2001:db8::10/64,gateway=192.0.2.1"
 SERVICES = {
     "none": "directory=/srv/{0},ip=192.0.{1}.10/24",
-    "nfs": "directory=/srv/{0},ip=192.0.{1}.10/24,service=nfs",
-    "smb": "directory=/srv/{0},ip=192.0.{1}.10/24,service=smb",
-    "iscsi": "ip=192.0.{1}.10/24,service=iscsi",
-    "nvme": "ip=192.0.{1}.10/24,service=nvme",
+    "nfs": "directory=/srv/{0},ip=192.0.{1}.10/24,service=nfs,clients=192.0.{1}.0/24",
+    "smb": "directory=/srv/{0},ip=192.0.{1}.10/24,service=smb,clients=*",
+    "iscsi": "ip=192.0.{1}.10/24,service=iscsi,clients=*",
+    "nvme": "ip=192.0.{1}.10/24,service=nvme,clients=*",
 }
 OPTIONS = {
     "nfs": "directory=/srv/a,fstype=ext4,clients=192.0.2.5,192.0.2.6,export=/srv/a/home 192.0.2.0/24(rw)",

@@ -52,7 +52,8 @@ class Init(WithAgents):
             for service, last in services.items():
                 with self.subTest(storage=storage, service=service):
                     mounts = service in ("nfs", "smb") and first != ["zfs"]
-                    told = self.init(f"{storage},ip=192.0.2.10/24,service={service}" + ",directory=/srv/a" * mounts)
+                    told = self.init(f"{storage},ip=192.0.2.10/24,service={service},clients=*"
+                                     + ",directory=/srv/a" * mounts)
                     self.assertEqual(list(self.resources()), first + ["fs"] * mounts + last)
                     self.assertIn("hapair prepare", told["next"][0])
                     self.assertIn("192.0.2.10", told["connect"][0])
@@ -60,8 +61,9 @@ class Init(WithAgents):
                         done = self.files.run("check", *files)
                         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_nfs_is_exported_to_the_subnet_from_its_own_namespace(self):
-        told = self.init("zfs=tank/a,ip=192.0.2.200/27,service=nfs", "zfs=other,ip=fd00:0:0:1f::5/60,service=nfs",
+    def test_nfs_is_exported_to_its_clients_from_its_own_namespace(self):
+        told = self.init("zfs=tank/a,ip=192.0.2.200/27,service=nfs,clients=192.0.2.192/27",
+                         "zfs=other,ip=fd00:0:0:1f::5/60,service=nfs,clients=fd00:0:0:10::/60",
                          "lvm=vg/c,directory=/srv/it's,ip=192.0.2.9,service=nfs,clients=localhost *")
         servers = [self.resources(pool)["nfs"] for pool in range(3)]
         self.assertEqual([each["clients"] for each in servers], ["192.0.2.192/27", "fd00:0:0:10::/60", "localhost *"])
@@ -74,7 +76,8 @@ class Init(WithAgents):
         told = self.init(
             "zfs=tank,ip=192.0.2.10/24,ip=fd00::10/64,gateway=fd00::1,service=nfs,export=/tank/a *(rw,anonuid=5),"
             "export=/tank/b 10.1.0.5,10.1.0.6(ro)",
-            "zfs=other,ip=192.0.2.11/24,service=smb,share=Team Files(ro,user=a),share=b,realm=ad.example.org")
+            "zfs=other,ip=192.0.2.11/24,service=smb,share=Team Files(ro,user=a),share=b,realm=ad.example.org,"
+            "clients=*")
         files, office = self.resources(0), self.resources(1)
         self.assertEqual([re.sub(r" -fsid=\d+", "", each) for each in files["nfs"]["exports"]],
                          ["/tank/a *(rw,anonuid=5)", "/tank/b 10.1.0.5,10.1.0.6(ro)"])
@@ -85,7 +88,7 @@ class Init(WithAgents):
                                            "mount -t cifs //192.0.2.11/b /mnt/Pool_1 -o username=USER,hard"])
 
     def test_check_refuses_a_second_server_and_a_line_break_in_a_list(self):
-        self.init("zfs=tank,ip=192.0.2.10/24,service=nfs")
+        self.init("zfs=tank,ip=192.0.2.10/24,service=nfs,clients=*")
         config = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.file.read_text()))
         resources = config["pools"][0]["resources"]
         for change, said in ((lambda: resources.append({
@@ -101,7 +104,7 @@ class Init(WithAgents):
             self.assertIn(said, done.stderr)
 
     def identities(self, address):
-        self.init(f"lvm=a/b,ip={address}1,service=iscsi", f"lvm=c/d,ip={address}2,service=nvme")
+        self.init(f"lvm=a/b,ip={address}1,service=iscsi,clients=*", f"lvm=c/d,ip={address}2,service=nvme,clients=*")
         target, subsystem = self.resources(0)["target"], self.resources(1)["subsystem"]
         return {target["iqn"], target["luns"][0], subsystem["nqn"], subsystem["serial"], subsystem["namespaces"][0]}
 
@@ -133,8 +136,8 @@ class Init(WithAgents):
             self.assertEqual(said.startswith("blocks"), refused, (address, need))
 
     def test_the_client_commands_cover_each_address_of_one_pool(self):
-        self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,target=iqn.2026-01.org.example:a",
-                  "lvm=c/d,ip=192.0.2.11,service=nvme,transport=rdma")
+        self.init("lvm=a/b,ip=192.0.2.1,ip=fd00::1,service=iscsi,clients=*,target=iqn.2026-01.org.example:a",
+                  "lvm=c/d,ip=192.0.2.11,service=nvme,clients=*,transport=rdma")
         iscsi, nvme = (self.files.run("--config", self.file, "pool", "connect", f"Pool_{i}").stdout for i in range(2))
         self.assertEqual(re.findall(r"--portal (\S+)", iscsi), ["192.0.2.1:3260", "'[fd00::1]:3260'"])
         self.assertIn("--targetname iqn.2026-01.org.example:a --login", iscsi)
@@ -152,7 +155,6 @@ class Init(WithAgents):
                 (["zfs=tank,ip=192.0.2.1,service=nvme"], "POOL/VOLUME"),
                 (["zfs=tank,device=/dev/a"], "only one of"),
                 (["lvm=a/b,directory=/a,ip=192.0.2.1,service=iscsi"], "remove directory="),
-                (["zfs=tank,ip=192.0.2.1,service=nfs"], "with its prefix"),
                 (["lvm=a/b,ip=192.0.2.1,service=nvme,chap_file=/x"], "chap_file= works only"),
                 (["zfs=tank/a", "zfs=tank/b"], "a different ZFS pool"),
                 (["lvm=a/b,directory=/b", "lvm=a/c,directory=/c"], "a different volume group")):
@@ -161,7 +163,7 @@ class Init(WithAgents):
                 self.assertFalse(self.file.exists())
 
     def test_a_bad_or_repeated_target_name_is_reported(self):
-        pool = "device=/dev/{0},ip=192.0.2.{0},service=iscsi,target={1}".format
+        pool = "device=/dev/{0},ip=192.0.2.{0},service=iscsi,clients=*,target={1}".format
         self.assertIn("a name such as", self.init(pool(1, "disk"), code=EX_CONFIG)["problems"][0])
         name = "iqn.2026-01.org.example:a"
         self.assertIn(f"target {name} is a", self.init(pool(1, name), pool(2, name), code=EX_CONFIG)["problems"][0])
@@ -180,7 +182,7 @@ class Prepare(WithAgents):
         self.assertEqual(self.steps(), [])
 
     def test_missing_modules_and_packages_are_named(self):
-        self.init("device=/dev/a,ip=192.0.2.1,service=nvme", "zfs=tank")
+        self.init("device=/dev/a,ip=192.0.2.1,service=nvme,clients=*", "zfs=tank")
         said = " ".join(self.steps())
         self.assertEqual("module nvmet_tcp" in said, not Path("/sys/module/nvmet_tcp").exists())
         self.assertEqual("apt install zfsutils-linux" in said, not shutil.which("zpool"))

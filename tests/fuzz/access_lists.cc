@@ -1,6 +1,6 @@
 // One text as a list of NFS clients, of exports, of SMB shares and clients, and of initiators.
 #include "agent/types/block/target_settings.h"
-#include "agent/types/nfs/nfs_exports.h"
+#include "agent/types/nfs/nested_exports.h"
 #include "agent/types/smb/smb_settings.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/agent/types/files/settings_in.h"
@@ -18,7 +18,9 @@ NfsExports parse(const char* parameter, const std::string& text) {
 void check_exports(const char* parameter, const std::string& text) {
   const NfsExports parsed = parse(parameter, text);
   export_warnings(parsed.exports);
+  const NestedExports nested(parsed.exports, {});
   for (const NfsExport& entry : parsed.exports) {
+    for (const Bypass& bypass : nested.bypasses_of(entry)) FUZZ_CHECK(lies_in(entry.path, bypass.above->path));
     FUZZ_CHECK(lies_in(entry.path, "/d") && !entry.path.starts_with("/d/.hapair-"));
     for (const NfsClient& client : entry.clients) {
       FUZZ_CHECK(!client.may_write() || text.contains("rw"));

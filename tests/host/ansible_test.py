@@ -37,7 +37,7 @@ class Role(apply_test.Servers):
         self.output = ""
         self.addCleanup(self.assert_harmless)
         self.package, = PACKAGES.glob("hapair_*.deb")
-        self.wanted = [self.wanted_pool("office", "alpha", 100, ",service=smb")]
+        self.wanted = [self.wanted_pool("office", "alpha", 100, ",service=smb,clients=10.88.1.3")]
 
     def wanted_pool(self, name, home, number, more=""):
         return {"name": name, "settings": self.pool(name, home, number).partition(",")[2] + more}
@@ -88,7 +88,7 @@ class Role(apply_test.Servers):
         self.wanted[0] |= {"shares": ["share=docs(ro)"], "removed_shares": ["share=forms"]}
         self.expect_one_change()
         self.assertEqual(self.pair.shell("beta", "hapair share list office").split(),
-                         ["share=office", "share=docs(ro)", "clients=*"])
+                         ["share=office", "share=docs(ro)", "clients=10.88.1.3"])
         self.assertEqual((list(self.pools("beta")), self.stops("alpha", "office")), (["office"], []))
 
         self.pair.replace("alpha", self.pair.destroy("alpha"), "10.0.0.11")

@@ -1,4 +1,5 @@
-"""The access that `hapair check` prints is what the real mountd and smbd grant, for seeded random lists.
+"""The access that `hapair check` prints is what the real mountd and smbd grant, for seeded random lists, and for the
+shortest commands.
 
 usage: granted_test.py BUILD_FOLDER [TEST...]"""
 
@@ -14,7 +15,10 @@ import unittest
 from pathlib import Path
 
 import apply_test
+import rules_test
 from fresh_servers import NUMBERS, SOURCE
+from harness import drawn_access
+from harness.drawn_access import NONE, READ, WRITE
 from smb_pair import SmbPair
 
 NAMES = {"10.1.0.5": "desk.lab.test", "10.1.0.130": "guest.lab.test", "10.2.0.9": "far.other.test"}
@@ -25,6 +29,20 @@ def matches(host, address):
     if re.fullmatch(r"[\d./]+|.*:.*", host):
         return ipaddress.ip_address(address) in ipaddress.ip_network(host, strict=False)
     return host in ("*", "every host") or (address in NAMES and fnmatch.fnmatch(NAMES[address], host))
+
+
+def ask_mountd(exports, hosts, questions):
+    return json.loads(subprocess.run(
+        ["unshare", "--mount", "--net", sys.executable, Path(__file__).with_name("mountd_probe.py")],
+        input=json.dumps({"exports": exports, "hosts": hosts, "questions": questions}), text=True,
+        stdout=subprocess.PIPE, check=True, timeout=120).stdout)
+
+
+def smb_rights(pair, share, user):
+    said = pair.smbclient(share, f"ls; mkdir {user}; rmdir {user}", f"{user}%secret")
+    if "blocks available" in said:
+        return READ if "NT_STATUS" in said else WRITE
+    return NONE
 
 
 class Nfs(unittest.TestCase):
@@ -46,7 +64,7 @@ class Nfs(unittest.TestCase):
     def run_with_names(self, *words):
         return subprocess.run(["unshare", "--mount", "--net", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"',
                                self.folder / "hosts", "env", f"OCF_ROOT={self.folder}/ocf", *words],
-                              capture_output=True, text=True, check=True, stdin=subprocess.DEVNULL).stdout
+                              capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL).stdout
 
     def printed(self, clients, exports):
         settings = ",".join([f"name=p,home=alpha,device=/dev/vg/data,directory={self.pool},ip=10.1.0.1/24,service=nfs",
@@ -54,11 +72,14 @@ class Nfs(unittest.TestCase):
         told = self.run_with_names(f"{apply_test.BUILD_FOLDER}/agent/cli/hapair", "init", "--force", "--json", "--dir",
                                    self.folder / "etc", "--node", "alpha", "--partner", "beta", "--link",
                                    "127.0.0.1=127.0.0.2", "--without", "reservations", "--pool", settings)
-        return {line.split()[1]: re.findall(r"(\S+) \((read[^)]*)\)", line) for line in json.loads(told)["access"]}
+        told = json.loads(told)
+        return not told["problems"], {line.split()[1]: re.findall(r"(\S+) \((read[^)]*)\)", line.split("; also")[0])
+                                      for line in told["access"]}
 
     def test_mountd_grants_what_is_printed(self):
         rights = {"read": "ro", "read and write": "rw", "read and write, as root": "rw as root"}
-        seen = set()
+        order = ["none", *rights.values()]
+        seen, outcomes = set(), set()
         for seed in range(25):
             chance = random.Random(seed)
 
@@ -66,19 +87,24 @@ class Nfs(unittest.TestCase):
                 return " ".join(host + chance.choice(("(ro)", "(rw)", "(rw,no_root_squash)"))
                                 for host in chance.sample(self.HOSTS, chance.randint(1, 7)))
             clients, exports = draw(), [f"{self.pool}/{name} {draw()}" for name in ("a", "b")]
-            printed = self.printed(clients, exports)
+            if seed % 2:
+                others = [host for host in self.HOSTS if host + "(" not in clients and not re.search("5$|far", host)]
+                exports = [f"{self.pool}/{name} {clients} {chance.choice(others)}{options}"
+                           for name, options in (("a", "(ro)"), ("b", "(rw)"))]
+            accepted, printed = self.printed(clients, exports)
             questions = [(address, path) for address in self.ADDRESSES for path in printed]
             written = self.run_with_names(f"{apply_test.BUILD_FOLDER}/tests/host/print_exports", self.pool,
                                           clients, "\n".join(exports))
-            granted = json.loads(subprocess.run(
-                ["unshare", "--mount", "--net", sys.executable, Path(__file__).with_name("mountd_probe.py")],
-                input=json.dumps({"exports": written, "hosts": self.hosts, "questions": questions}), text=True,
-                stdout=subprocess.PIPE, check=True, timeout=120).stdout)
+            granted = ask_mountd(written, self.hosts, questions)
             for (address, path), answer in zip(questions, granted, strict=True):
                 told = next((rights[text] for host, text in printed[path] if matches(host, address)), "none")
                 self.assertEqual(answer, told, f"seed {seed}: {address} at {path}: {printed[path]}")
+            answers = dict(zip(questions, map(order.index, granted)))
+            bypassed = [each for each in questions if answers[each] < answers[each[0], str(self.pool)]]
+            self.assertFalse(accepted and bypassed, f"seed {seed}: {bypassed}: {printed}")
             seen.update(granted)
-        self.assertEqual(seen, {"none", *rights.values()})
+            outcomes.add(accepted)
+        self.assertEqual((seen, outcomes), (set(order), {True, False}))
 
 
 class Smb(unittest.TestCase):
@@ -97,12 +123,6 @@ class Smb(unittest.TestCase):
         if names & set(writers.split(", ")):
             return "read and write"
         return rights if names & set(users.split(", ")) else "none"
-
-    def granted(self, pair, share, user):
-        said = pair.smbclient(f"//10.88.2.10/{share}", f"ls; mkdir {user}; rmdir {user}", f"{user}%secret")
-        if "blocks available" in said:
-            return "read" if "NT_STATUS" in said else "read and write"
-        return "none"
 
     def test_smbd_grants_what_is_printed(self):
         pair = SmbPair(apply_test.BUILD_FOLDER, self.addCleanup)
@@ -126,13 +146,91 @@ class Smb(unittest.TestCase):
             for address in self.ADDRESSES:
                 pair.client.ip("route", "replace", "10.88.2.10", "dev", "switch", "src", address)
                 for share, user in ((share, user) for share in shares for user in self.GROUPS):
-                    answer = self.granted(pair, share, user)
+                    answer = smb_rights(pair, f"//10.88.2.10/{share}", user)
                     self.assertEqual(answer, self.told(lines, share, user, address),
                                      f"seed {seed}: {user} from {address} at {share}: {lines}")
                     seen.add(answer)
         self.assertEqual(len(seen), 3)
         done = pair.run("alpha", "setpriv", "--reuid=2001", "hapair", "pool", "exec", "office", "--", "true")
         self.assertIn("only root", done.stderr)
+
+
+class ShortestCommands(rules_test.WithoutDaemons):
+    """mountd answers for NFS. `tests/vm/run access` gives the same draws to the kernel's servers."""
+
+    def granted_by_mountd(self, name, drawn, directory):
+        config = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.text("alpha")))
+        resources = next(pool for pool in config["pools"] if pool["name"] == name)["resources"]
+        server = next(each for each in resources if each["name"] == "nfs")["parameters"]
+        with tempfile.TemporaryDirectory(dir="/var/tmp") as top:
+            for folder in drawn_access.FOLDERS:
+                Path(top, folder).mkdir()
+            written = subprocess.check_output(
+                [f"{apply_test.BUILD_FOLDER}/tests/host/print_exports", top, server.get("clients", ""),
+                 "\n".join(server.get("exports", [])).replace(directory, top)], text=True)
+            questions = [(role, path) for role in drawn.hosts for path in drawn.paths(directory)]
+            answers = ask_mountd(written, "", [(drawn.hosts[role], path.replace(directory, top))
+                                               for role, path in questions])
+        return dict(zip(questions, map({"none": NONE, "ro": READ, "rw": WRITE}.get, answers)))
+
+    def expect_access(self, name, drawn, with_guest):
+        directory = f"/srv/{name}"
+        wanted = {(role, path): drawn.rights(role, path, with_guest)
+                  for role in drawn.hosts for path in drawn.paths(directory)}
+        lines = self.pair.ask("alpha", "check")["access"]
+        self.assertEqual({each: drawn.printed_rights(lines, name, *each) for each in wanted}, wanted, drawn)
+        if drawn.service == "nfs":
+            self.assertEqual(self.granted_by_mountd(name, drawn, directory), wanted, drawn)
+
+    def test_only_the_named_clients_have_access(self):
+        for seed in range(2):
+            pools = {}
+            for number, service in enumerate(drawn_access.SERVICES, 100):
+                drawn = drawn_access.draw(seed, service, "10.88.1", f"/srv/{service}")
+                pools[service] = drawn, [
+                    f"name={service}", "home=alpha", f"device=/dev/disk/by-id/{service}", f"ip=10.88.1.{number}/24",
+                    f"service={service}", drawn.first, *[f"directory=/srv/{service}"] * (service in ("nfs", "smb"))]
+            by_init = drawn_access.SERVICES[seed::2]
+            self.set_up(*(",".join(pools[service][1]) for service in by_init))
+            for name, (drawn, settings) in pools.items():
+                for left_out in settings:
+                    shorter = ",".join(each for each in settings if each != left_out)
+                    done = self.init([shorter], "--dir", "/run/trial") if name in by_init else \
+                        self.change("pool", "add", shorter)
+                    self.assertEqual(done.returncode, 2, shorter)
+                if name not in by_init:
+                    self.change("pool", "add", ",".join(settings), status=0)
+                self.expect_access(name, drawn, False)
+                self.change("share", "add", name, drawn.added, status=0)
+                self.expect_access(name, drawn, True)
+            self.change("share", "add", "nfs", "export=/srv/nfs/third", status=78)
+
+
+class ShortestSmbCommands(unittest.TestCase):
+    def expect_access(self, pair, name, address, drawn, with_guest):
+        lines = pair.ask("alpha", "check")["access"]
+        for role, host in drawn.hosts.items():
+            pair.client.ip("route", "replace", address, "dev", "switch", "src", host)
+            wanted = drawn.rights(role, "", with_guest)
+            self.assertEqual((smb_rights(pair, f"//{address}/{name}", "alice"),
+                              drawn.printed_rights(lines, name, role, "")), (wanted, wanted), (role, drawn))
+
+    def test_only_the_named_clients_have_access(self):
+        pair = SmbPair(apply_test.BUILD_FOLDER, self.addCleanup)
+        for seed in range(2):
+            name, address, drawn = f"p{seed}", f"10.88.2.{10 + seed}", drawn_access.draw(seed, "smb", "10.88.2", "")
+            pool = pair.pool(name, "alpha", 10 + seed, drawn.first)
+            if seed == 0:
+                pair.set_up(pool).check_returncode()
+            else:
+                pair.hapair("alpha", "pool", "add", pool[1], *pair.via)
+            pair.set_password("alpha", name)
+            for host in drawn.hosts.values():
+                pair.client.ip("address", "replace", f"{host}/24", "dev", "switch")
+            self.expect_access(pair, name, address, drawn, False)
+            for verb in ("add", "remove"):
+                pair.hapair("alpha", "share", verb, name, drawn.added, *pair.via)
+                self.expect_access(pair, name, address, drawn, verb == "add")
 
 
 if __name__ == "__main__":

@@ -138,7 +138,7 @@ class Shares(Jobs):
     def test_each_change_is_interrupted_at_each_step(self):
         self.set_up_pair()
         self.assertIn("exactly one", self.hapair("alpha", "share", "add", "pool-a", "share=x", status=1).stderr)
-        self.hapair("alpha", "pool", "add", self.pool("office", "beta", 101) + ",service=smb")
+        self.hapair("alpha", "pool", "add", self.pool("office", "beta", 101) + ",service=smb,clients=*")
         self.edit("alpha", '"office"]', '"office" // mine\n]')
         self.hapair("alpha", "apply")
         self.assertGreater(self.interrupt_everywhere("alpha", "share", "add", "office", "share=docs(ro)"), 3)

@@ -334,7 +334,8 @@ class OfferedDisks(OneNode):
         self.configure(FILES)
         own = self.pair.disk("own")
         for service in ("iscsi", "nvme"):
-            words = ("pool", "add", f"name={service},home=alpha,device={own},ip=10.88.1.100/24,service={service}")
+            words = ("pool", "add",
+                     f"name={service},home=alpha,device={own},ip=10.88.1.100/24,service={service},clients=*")
             self.pair.shell("beta", f"mkdir -p /var/lib/own; mount {own} /var/lib/own")
             self.assertIn("is mounted at /var/lib/own", self.change(*words, "--repair", status=78).stderr)
             self.pair.shell("beta", "umount /var/lib/own")

@@ -73,7 +73,8 @@ class Sequences(WithoutDaemons):
         "iscsi": (*DISKS, "clients=iqn.2026-01.org.example:c{1}"),
         "nvme": (*DISKS, "clients=nqn.2026-01.org.example:c{1}"),
         "nfs": ("clients=10.1.{1}.0/24", "clients=10.1.{1}.5(ro)", "clients=10.1.{1}.0/33", "export=/srv/q *(rw)",
-                "export=/srv/p{0}/e{1} 10.1.0.0/16(rw)", "export=/srv/p{0}/my files *(rw)",
+                "export=/srv/p{0}/e{1} 10.1.0.0/16(rw)", "export=/srv/p{0}/e{1} 10.0.0.0/8(rw)",
+                "export=/srv/p{0}/my files *(rw)",
                 "export=/srv/p{0}/e{1} *(sec=krb5)", "export=/srv/p{0}/.hapair-nfs *"),
         "smb": ("share=s{1}", "share=r{1}(ro,writer=bob)", "share=w{1}(writer=bob)", "share=s{1}:../up", "share=homes",
                 "share=u{1}(user=a b)", "clients=@group", "clients=10.1.{1}.0/24"),
@@ -89,7 +90,8 @@ class Sequences(WithoutDaemons):
             folder = chance.choice((f"/srv/p{number}",) * 6 + ("/etc/lvm", "/srv/p1"))
             settings = (f"name=p{number},home=alpha,{storage},ip=10.88.1.{100 + number}/24,service={service}" +
                         (f",directory={folder}" if service in ("nfs", "smb") else ""))
-            lists = {"nfs": ["clients=10.2.0.0/24"], "smb": ["share=first"]}.get(service, [])
+            lists = {"nfs": ["clients=10.2.0.0/24"], "smb": ["share=first,clients=10.2.0.0/24"]}.get(
+                service, [f"clients={service[0]}qn.2026-01.org.example:first"])
             after[number] = (service, settings, lists)
             return ["pool", "add", ",".join([settings, *lists])], after
         number = chance.choice(sorted(pools))
@@ -110,7 +112,7 @@ class Sequences(WithoutDaemons):
         for seed in self.seeds:
             chance = random.Random(seed)
             pools = {1: ("iscsi", "name=p1,home=alpha,drbd=/dev/disk/by-id/d1,lvm=vg1/data,ip=10.88.1.101/24,"
-                                  "service=iscsi", [])}
+                                  "service=iscsi", ["clients=iqn.2026-01.org.example:first"])}
             self.set_up(*words_of(pools))
             for step in range(self.steps):
                 words, wanted = self.draw(chance, pools, step)
@@ -131,7 +133,7 @@ class ManySequences(Sequences):
 
 class Shares(WithoutDaemons):
     def test_an_unreplicated_lun_is_refused_by_every_command(self):
-        pool = "name=luns,home=alpha,drbd=/dev/disk/by-id/x,ip=10.88.1.100/24,service=iscsi"
+        pool = "name=luns,home=alpha,drbd=/dev/disk/by-id/x,ip=10.88.1.100/24,service=iscsi,clients=*"
         spare = self.pair.disk("spare")
         self.set_up(pool)
         refusals = [self.init([f"{pool},lun={spare}"], "--dir", "/run/trial"),
@@ -142,7 +144,7 @@ class Shares(WithoutDaemons):
             self.assertIn(f"{spare} is not replicated", done.stderr)
 
     def test_a_lun_must_be_one_disk_on_both_nodes(self):
-        self.set_up(f"name=luns,home=alpha,device={self.pair.disk('luns')},ip=10.88.1.100/24,service=iscsi")
+        self.set_up(f"name=luns,home=alpha,device={self.pair.disk('luns')},ip=10.88.1.100/24,service=iscsi,clients=*")
         self.change("share", "add", "luns", f"lun={self.pair.disk('shared')}", status=0)
         for node in NUMBERS:
             self.pair.shell(node, f"mv {self.pair.disk(node)} /run/disks/local")
@@ -150,7 +152,8 @@ class Shares(WithoutDaemons):
                       self.change("share", "add", "luns", "lun=/run/disks/local", status=78).stderr)
 
     def test_a_wider_access_is_announced_and_never_follows_from_a_removal(self):
-        self.set_up("name=files,home=alpha,device=/dev/disk/by-id/x,directory=/srv/files,ip=10.88.1.100/24,service=nfs")
+        self.set_up("name=files,home=alpha,device=/dev/disk/by-id/x,directory=/srv/files,ip=10.88.1.100/24,service=nfs,"
+                    "clients=10.88.1.0/24")
         self.assertNotIn("widens", self.change("share", "add", "files", "clients=10.88.1.128/25(ro)", status=0).stdout)
         self.assertIn("could write /srv/files through the entry for 10.88.1.0/24",
                       self.change("share", "remove", "files", "clients=10.88.1.128/25", status=78).stderr)
@@ -158,16 +161,25 @@ class Shares(WithoutDaemons):
                       self.change("share", "add", "files", "clients=10.88.1.128/25", "--replace", status=0).stdout)
         self.change("share", "remove", "files", "clients=10.88.1.128/25", status=0)
 
+    def test_a_pool_without_a_list_of_clients_stays_but_gets_nothing_new(self):
+        self.set_up("name=luns,home=alpha,lvm=vg/data,ip=10.88.1.100/24,service=iscsi,clients=*")
+        self.install(self.text("alpha").replace('"initiators": "*",', ""))
+        self.change("apply", status=0)
+        self.assertIn("first name the clients in initiators",
+                      self.change("share", "add", "luns", "lun=/dev/vg/more", status=78).stderr)
+        self.change("share", "add", "luns", "clients=iqn.2026-01.org.example:c", "--replace", status=0)
+        self.change("share", "add", "luns", "lun=/dev/vg/more", status=0)
+
     def test_a_name_that_is_not_there_is_not_removed_while_other_steps_are_pending(self):
         self.set_up("name=office,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=smb,"
-                    "share=a,share=b")
+                    "clients=*,share=a,share=b")
         self.assertIn("has no share=c", self.change("share", "remove", "office", "share=c", status=1).stderr)
         self.edit("alpha", '"a",', "")
         self.change("share", "remove", "office", "share=a", status=0)  # beta still has it
 
     def test_a_pool_gets_its_old_identity_only_on_request(self):
         self.set_up("name=first,home=alpha,device=/dev/disk/by-id/w,directory=/srv/first")
-        for service in ("iscsi", "nvme", "nfs,directory=/srv/p,export=/srv/p/x *(rw)"):
+        for service in ("iscsi,clients=*", "nvme,clients=*", "nfs,directory=/srv/p,export=/srv/p/x *(rw)"):
             pool = f"name=p,home=alpha,device=/dev/disk/by-id/x,ip=10.88.1.100/24,service={service}"
             self.change("pool", "add", pool, status=0)
             first = self.text("alpha")
@@ -214,7 +226,7 @@ class RunningPair(Servers):
 
     def test_a_share_outside_the_pool_is_critical_and_blocks_no_repair(self):
         self.set_up_pair()
-        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb")
+        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb,clients=*")
         self.pair.shell("alpha", "mount -t tmpfs none /var/lib/office/office")
         self.wait_finding("critical", "/var/lib/office/office is not on a file system of this pool")
         self.assertIn("is not on a file system", self.hapair("alpha", "pool", "grow", "office", status=1).stderr)
@@ -225,7 +237,7 @@ class RunningPair(Servers):
 
     def test_a_mount_on_a_served_share_can_be_removed(self):
         self.set_up_pair()
-        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb")
+        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb,clients=*")
         before = self.text("alpha")
         mount = {"name": "more", "type": "ocf:hapair:filesystem", "parameters": {
             "device": self.pair.disk("more"), "directory": "/var/lib/office/office", "fstype": "ext4"}}
@@ -238,7 +250,8 @@ class RunningPair(Servers):
 
     def test_a_problem_of_the_active_configuration_blocks_no_removal_and_no_join(self):
         self.set_up_pair()
-        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101) + ",service=smb,share=docs,share=old")
+        self.hapair("alpha", "pool", "add", self.pool("office", "alpha", 101)
+                    + ",service=smb,clients=*,share=docs,share=old")
         for node in NUMBERS:
             self.edit(node, '"docs"', '"docs(writer=alice)"')
             self.pair.shell(node, f"systemctl stop hapaird; rm {FILE}.applied; systemctl start hapaird")
@@ -257,7 +270,7 @@ class Edits(unittest.TestCase):
     def start(self, luns, *layers):
         resources = [*layers, {"name": "target", "type": "ocf:hapair:iscsi-target",
                                "parameters": {"iqn": "iqn.2026-01.org.example:t", "portals": "192.0.2.10",
-                                              "luns": luns}}]
+                                              "initiators": "*", "luns": luns}}]
         self.pair = LocalPair(apply_test.BUILD_FOLDER, resources)
         self.addCleanup(self.pair.end)
         for name in ("iscsi-target", "LVM-activate"):

@@ -78,6 +78,7 @@ class SmbPair(FreshServers):
                    f"--listen-address=127.0.0.53 --bind-interfaces --host-record=desk.lab.test,{address}")
 
     def pool(self, name, home, number, settings=""):
+        settings += "" if "clients=" in settings else ",clients=*"
         return ["--pool", f"name={name},home={home},device={self.disk(name, '64M')},directory=/var/lib/{name},"
                 f"fstype=ext4,ip=10.88.2.{number}/24,service=smb,{settings}"]
 

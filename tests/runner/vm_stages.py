@@ -68,6 +68,7 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-upgrade-leases", "an upgrade from 0.5.0 under leases", "stacks --leased-release=4e75b9d8"),
         *(vm(f"vm-upgrade-{setup}", "an upgrade from 0.5.0 with mains losses", f"upgrade {setup} --release 4e75b9d8")
           for setup in ("reserved-disks", "drbd-witness")),
+        vm("vm-access", "unnamed and removed clients of NFS, iSCSI and NVMe", "access"),
         vm("vm-nfs-users", "NFS users from LDAP through SSSD", "nfs-users"),
         *in_parts("vm-stacks", "moves and failures at a stock client", "stacks", "--stack", STACKS),
         vm("vm-spoilers", "what health says about a spoiled standby or owner", "spoilers"),

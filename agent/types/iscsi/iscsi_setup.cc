@@ -104,8 +104,12 @@ class IscsiSetup final : public BlockSetup {
   }
 
   ServiceKeys service() const override {
-    return {
-        "iscsi", true, {"clients", "target", "lun", "serial", "chap_file", "state", "block_size"}, {"clients", "lun"}};
+    return {"iscsi",
+            true,
+            {"clients", "target", "lun", "serial", "chap_file", "state", "block_size"},
+            {"clients", "lun"},
+            "the names in their /etc/iscsi/initiatorname.iscsi",
+            "iqn.2026-01.org.example:client1"};
   }
 
   // The addresses come last: an initiator that logs in before a LUN exists fails its I/O.

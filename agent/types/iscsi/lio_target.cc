@@ -224,6 +224,8 @@ void LioTarget::apply_initiators(Configfs& fs, const ChapSecrets& chap, std::set
   }
   const bool open = target_.open;
   set_credentials(fs, group_ + "/auth", open ? chap : ChapSecrets());
+  // Ends the sessions that have logged in without CHAP. apply() enables the group again.
+  if (!chap.user.empty() && value_in(group_ + "/attrib/authentication") == "0") fs.set(group_ + "/enable", "0");
   fs.set(group_ + "/attrib/authentication", chap.user.empty() ? "0" : "1");
   fs.set(group_ + "/attrib/demo_mode_write_protect", "0");
   fs.set(group_ + "/attrib/generate_node_acls", open ? "1" : "0");

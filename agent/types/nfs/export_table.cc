@@ -2,8 +2,10 @@
 
 #include <fmt/core.h>
 #include <linux/magic.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <algorithm>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -22,16 +24,42 @@ std::string folder_problem(const std::string& path) {
   return real == path ? "" : shown(path) + " leads through a symbolic link; export the folder itself";
 }
 
+bool is_own_file_system(const std::string& path) {
+  struct stat folder{};
+  struct stat above{};
+  return ::stat(path.c_str(), &folder) == 0 && ::stat((path + "/..").c_str(), &above) == 0 &&
+         folder.st_dev != above.st_dev;
+}
+
+// Without the check, a client of a folder can guess the handle of any file on that file system. ZFS cannot find a
+// file's folder from its handle, so the check would make each open file stale at a move.
+std::expected<bool, std::string> needs_subtree_check(const NfsExport& entry, const std::set<std::string>& unchecked) {
+  constexpr long kZfsMagic = 0x2fc12fc1;
+  if (entry.folder.empty()) return false;
+  if (entry.must_be_mount_point() && !is_own_file_system(entry.path))
+    return std::unexpected(shown(entry.path) + " has the option mountpoint, but no file system is mounted there");
+  if (unchecked.contains(entry.folder)) return false;
+  if (struct statfs info{}; ::statfs(entry.path.c_str(), &info) != 0 || info.f_type != kZfsMagic) return true;
+  const auto opts_out = [](const NfsClient& client) {
+    return last_of(client.options, "subtree_check", "no_subtree_check") == "no_subtree_check";
+  };
+  if (is_own_file_system(entry.path) || std::ranges::all_of(entry.clients, opts_out)) return false;
+  return std::unexpected(shown(entry.path) +
+                         " is not a dataset, so its clients could reach the files around it; create it "
+                         "with zfs create, or accept that with no_subtree_check");
+}
+
 class ClientResolver {
  public:
   // An address that is listed itself keeps its own options.
-  std::vector<NfsClient> resolve(const NfsExport& entry, std::vector<std::string>& unresolved) {
+  std::vector<NfsClient> resolve(const NfsExport& entry, bool checks_subtree, std::vector<std::string>& unresolved) {
     std::set<std::string> seen;
     for (const NfsClient& client : entry.clients) seen.insert(client.host.text);
     std::vector<NfsClient> clients;
     for (const NfsClient& client : entry.clients) {
       const bool needs_fsid = !entry.fsid.empty() && value_of(client.options, "fsid").empty();
-      const std::string options = "sync,no_subtree_check" + (needs_fsid ? ",fsid=" + entry.fsid : "") +
+      const std::string options = (checks_subtree ? "sync,subtree_check" : "sync,no_subtree_check") +
+                                  (needs_fsid ? ",fsid=" + entry.fsid : "") +
                                   (client.options.empty() ? "" : "," + client.options);
       if (client.host.kind != ClientHost::Kind::name) {
         clients.push_back({client.host, options});
@@ -111,7 +139,7 @@ std::string kernel_difference(const std::map<Grant, std::string>& wanted, std::s
 
 }  // namespace
 
-ExportTable resolve_exports(const Settings& settings) {
+ExportTable resolve_exports(const Settings& settings, const std::set<std::string>& unchecked) {
   NfsExports parsed = parse_exports(settings);
   ExportTable table;
   for (const SettingProblem& problem : parsed.problems) {
@@ -127,7 +155,12 @@ ExportTable resolve_exports(const Settings& settings) {
       table.problems.push_back(std::move(problem));
       continue;
     }
-    entry.clients = resolver.resolve(entry, table.unresolved);
+    const auto checks_subtree = needs_subtree_check(entry, unchecked);
+    if (!checks_subtree) {
+      table.problems.push_back(checks_subtree.error());
+      continue;
+    }
+    entry.clients = resolver.resolve(entry, *checks_subtree, table.unresolved);
     if (!entry.clients.empty()) table.exports.push_back(std::move(entry));
   }
   add_state_cover(directory, table);
@@ -148,7 +181,10 @@ std::string export_difference(std::string_view wanted, std::string_view etab, st
   for (const auto& [grant, options] : configured) {
     const auto found = present.extract(grant);
     if (!found) return fmt::format("{} is not exported to {}", shown(grant.first), grant.second);
-    for (const auto& [usual, other] : {std::pair{"ro", "rw"}, {"sync", "async"}, {"root_squash", "no_root_squash"}}) {
+    for (const auto& [usual, other] : {std::pair{"ro", "rw"},
+                                       {"sync", "async"},
+                                       {"root_squash", "no_root_squash"},
+                                       {"no_subtree_check", "subtree_check"}}) {
       if ((last_of(options, usual, other) == other) != (last_of(found.mapped(), usual, other) == other))
         return fmt::format("{} is exported to {} with other options", shown(grant.first), grant.second);
     }

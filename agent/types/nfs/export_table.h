@@ -1,6 +1,7 @@
 // Turns the configured exports into the file that exportfs reads, and compares them with what the server has.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,8 +15,8 @@ struct ExportTable {
   std::vector<std::string> unresolved;  // a sentence for each name that has no address now
 };
 
-// Looks at the folders, and looks up the names.
-ExportTable resolve_exports(const Settings& settings);
+// Looks at the folders, and looks up the names. Each folder gets subtree_check, unless it is one of `unchecked`.
+ExportTable resolve_exports(const Settings& settings, const std::set<std::string>& unchecked = {});
 // The problems come first, as the comments "# refused: TEXT" and "# unresolved: TEXT".
 std::string exports_file(const ExportTable& table);
 // `wanted` is a result of exports_file(), `etab` is mountd's table, and `kernel` is the kernel's export cache, which

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <utility>
 #include "agent/base/os/text.h"
 #include "agent/types/files/stable_hash.h"
@@ -273,6 +272,11 @@ bool NfsClient::keeps_ids() const { return last_of(options, "all_squash", "no_al
 
 bool NfsClient::is_async() const { return last_of(options, "sync", "async") == "async"; }
 
+bool NfsExport::must_be_mount_point() const {
+  return std::ranges::none_of(
+      clients, [](const NfsClient& client) { return last_of(client.options, "mountpoint", "mp").empty(); });
+}
+
 // The dash keeps exportfs from reading it as a number.
 std::string fsid_of(const std::string& folder) { return stable_hash(folder).insert(16, "-"); }
 
@@ -284,21 +288,6 @@ NfsExports parse_exports(const Settings& settings) {
 }
 
 std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports) {
-  std::map<std::string, std::set<std::string, std::less<>>> writers;  // their overlap keys, by path
-  for (const NfsExport& entry : exports) {
-    for (const NfsClient& client : entry.clients) {
-      if (client.may_write()) writers[entry.path].insert(overlap_key(client.host));
-    }
-  }
-  const auto opens = [](const std::set<std::string, std::less<>>& keys, const NfsClient& inner) {
-    if (inner.may_write()) return false;
-    const std::string key = overlap_key(inner.host);
-    for (std::size_t length = 0; length < key.size(); ++length) {
-      if (keys.contains(std::string_view(key).substr(0, length))) return true;
-    }
-    const auto inside = keys.lower_bound(key);
-    return inside != keys.end() && inside->starts_with(key);
-  };
   std::vector<std::string> warnings;
   for (const NfsExport& entry : exports) {
     const auto network = std::ranges::find_if(entry.clients, [](const NfsClient& client) {
@@ -311,17 +300,6 @@ std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports) 
       warnings.push_back(fmt::format(
           "{} is read-only for {}, but those of its hosts that are in {} can write; list them by name or address",
           shown(entry.path), hidden->host.text, network->host.text));
-    for (std::string above = entry.path; above.contains('/');) {
-      above.erase(above.rfind('/'));
-      const auto outer = writers.find(above);
-      if (outer == writers.end() ||
-          std::ranges::none_of(entry.clients, std::bind_front(opens, std::cref(outer->second))))
-        continue;
-      warnings.push_back(fmt::format(
-          "{} is read-only, but unless it is a separate file system, its clients can write to it through {}; export "
-          "folders that lie side by side",
-          shown(entry.path), shown(above)));
-    }
   }
   return warnings;
 }

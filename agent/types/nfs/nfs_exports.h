@@ -24,6 +24,9 @@ struct NfsExport {
   // The file handles contain this, so it depends only on `folder`. Empty: each client's options decide.
   std::string fsid;
   std::vector<NfsClient> clients;  // the first one that matches a host applies to it
+
+  // Each client has the option mountpoint.
+  [[nodiscard]] bool must_be_mount_point() const;
 };
 
 struct NfsExports {
@@ -34,7 +37,7 @@ struct NfsExports {
 // The ID in the file handles of an export; see NfsExport::folder.
 std::string fsid_of(const std::string& folder);
 NfsExports parse_exports(const Settings& settings);
-// Read-only entries that do not stop a client from writing: through the folder above, or through its network's entry.
+// Read-only entries that do not stop a client from writing, because its network's entry comes first.
 std::vector<std::string> export_warnings(const std::vector<NfsExport>& exports);
 // For example: /srv/a 192.0.2.0/24(rw)
 std::string export_text(const NfsExport& entry);

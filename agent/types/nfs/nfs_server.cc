@@ -19,6 +19,7 @@
 #include "agent/types/nfs/live_exports.h"
 #include "agent/types/nfs/lock_holders.h"
 #include "agent/types/nfs/nfs_versions.h"
+#include "agent/types/nfs/unchecked_folders.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::files {
@@ -115,6 +116,7 @@ class NfsServer final : public PoolServer {
     const bool has_lock_holders = changes.ok() && queue_lock_notices(statd, context_.settings("ip"), changes);
     if (changes.ok()) give_to_statd(statd, changes);
     if (!changes.ok()) return result_of(changes.problem());
+    unchecked_folders(places_.state, context_.settings);
     Child rpcbind({"rpcbind"});
     Child nfsdcld({"nfsdcld", "--pipefsdir", kPipes, "--storagedir", places_.state + "/nfsdcld"});
     export_at_start(changes);
@@ -226,7 +228,9 @@ class NfsServer final : public PoolServer {
     if (!processes_.contains(kMountWatchName)) watch_mounts(ServerNames::cover_resolv_conf, changes);
   }
 
-  [[nodiscard]] std::string wanted_exports() const { return exports_file(resolve_exports(context_.settings)); }
+  [[nodiscard]] std::string wanted_exports() const {
+    return exports_file(resolve_exports(context_.settings, unchecked_folders(places_.state, context_.settings)));
+  }
   static bool is_applied(const std::string& wanted) {
     const std::string applied = applied_exports();
     return !applied.empty() && trimmed(applied) == trimmed(wanted);

@@ -8,10 +8,12 @@
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/nfs/export_ids.h"
+#include "agent/types/nfs/nested_exports.h"
 #include "agent/types/nfs/nfs_clients.h"
 #include "agent/types/nfs/nfs_exports.h"
 #include "agent/types/nfs/nfs_options.h"
 #include "agent/types/nfs/nfs_versions.h"
+#include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/shell_quoted.h"
 
@@ -32,11 +34,6 @@ void check_fsids(const ResourceConfig& resource, Review& review) {
           fmt::format("{} and {} both have fsid {}, so clients could reach the wrong one; give each directory its own",
                       first, directory, fsid));
   }
-}
-
-// With neither clients nor exports, the directory is exported to the subnets of the addresses.
-bool exports_to_subnets(const PlannedPool& pool) {
-  return pool.option("clients").empty() && pool.option("export").empty();
 }
 
 // Up to 0.4.0, every pool had this ID, and its folders' IDs depended only on their names.
@@ -89,6 +86,44 @@ ShareList export_list(const ResourceConfig& server) {
           .as_given = files::without_generated_id};
 }
 
+std::vector<std::string> mount_points_of(const PoolConfig& pool) {
+  std::vector<std::string> points;
+  for (const ResourceConfig& resource : pool.resources) {
+    for (const agent::Usage& usage : agent::usages_of(resource)) {
+      if (usage.kind == agent::Usage::Kind::mount_point)
+        points.push_back(export_path_of(files::escaped_path(usage.name)));
+    }
+  }
+  return points;
+}
+
+std::string rights_of(const files::NfsClient& client) {
+  return client.host.text + (client.may_write() ? " (read and write" : " (read") +
+         (client.may_be_root() ? ", as root)" : ")");
+}
+
+void review_export(const files::NfsExport& entry, const std::vector<files::Bypass>& bypasses, Review& review) {
+  if (entry.clients.empty()) return;
+  std::string text;
+  for (const files::NfsClient& client : entry.clients) append_item(text, rights_of(client));
+  const auto differs = [&first = entry.clients.front()](const files::NfsClient& client) {
+    return client.may_write() != first.may_write() || client.may_be_root() != first.may_be_root();
+  };
+  if (std::ranges::any_of(entry.clients, differs)) text += "; the first that matches a host applies";
+  for (const files::Bypass& bypass : bypasses)
+    text += fmt::format("; also to {} through {}", rights_of(*bypass.client), bypass.above->path);
+  if (bypasses.size() == files::NestedExports::kMostBypasses) text += "; and possibly to more";
+  review.grant(entry.path + " is exported to " + text);
+  if (bypasses.empty()) return;
+  const files::Bypass& first = bypasses.front();
+  review.problem(
+      "exports",
+      fmt::format(
+          "{0} can use {1} through the export of {2}, with more rights than the folder's own list "
+          "gives; add the client to that list with the same options, or export folders side by side in place of {2}",
+          first.client->host.text, entry.path, first.above->path));
+}
+
 class NfsSetup final : public TypeSetup {
  public:
   void check(const ResourceConfig& resource, Review& review) const override {
@@ -99,22 +134,17 @@ class NfsSetup final : public TypeSetup {
     if (const auto versions = files::parse_nfs_versions(resource.parameter("versions")); !versions)
       review.problem("versions", versions.error());
     for (const std::string& warning : files::export_warnings(parsed.exports)) review.warn("exports", warning);
-    for (const files::NfsExport& entry : parsed.exports) {
-      if (entry.clients.empty()) continue;
-      std::string clients;
-      for (const files::NfsClient& client : entry.clients)
-        append_item(clients, client.host.text + (client.may_write() ? " (read and write" : " (read") +
-                                 (client.may_be_root() ? ", as root)" : ")"));
-      const auto differs = [&first = entry.clients.front()](const files::NfsClient& client) {
-        return client.may_write() != first.may_write() || client.may_be_root() != first.may_be_root();
-      };
-      review.grant(entry.path + " is exported to " + clients +
-                   (std::ranges::any_of(entry.clients, differs) ? "; the first that matches a host applies" : ""));
-    }
+    const files::NestedExports nested(parsed.exports, mount_points_of(*review.pool));
+    for (const files::NfsExport& entry : parsed.exports) review_export(entry, nested.bypasses_of(entry), review);
   }
 
   ServiceKeys service() const override {
-    return {"nfs", false, {"clients", "export", "serial", "versions"}, {"clients", "export", "versions"}};
+    return {"nfs",
+            false,
+            {"clients", "export", "serial", "versions"},
+            {"clients", "export", "versions"},
+            "addresses, networks or host names",
+            "192.0.2.21,192.0.2.128/25"};
   }
 
   Checked check_plan(const PlannedPool& pool) const override {
@@ -122,27 +152,13 @@ class NfsSetup final : public TypeSetup {
       return std::unexpected("serial: " + not_allowed(serial, "the number that hapair pool remove has printed"));
     if (const auto versions = files::parse_nfs_versions(pool.option("versions")); !versions)
       return std::unexpected("versions: " + versions.error());
-    for (const PlannedAddress& address : pool.addresses) {
-      if (!exports_to_subnets(pool)) continue;
-      if (address.prefix_length.empty())
-        return std::unexpected("ip: " +
-                               not_allowed(address.ip, "an address with its prefix, which says who may mount"));
-      const int length = std::stoi(address.prefix_length);
-      if (address.ip.contains(':') ? length < 32 || length == 128 : length < 8 || length == 32)
-        return std::unexpected(
-            fmt::format("ip: the pool would be exported to {}; correct the prefix length, or give clients=",
-                        subnet_of(address.ip, length)));
-    }
     return {};
   }
 
   void add_service(Recipe& recipe) const override {
     const PlannedPool& pool = recipe.pool;
     const std::string netns = "nfs-" + pool.name;
-    std::string clients = pool.option("clients");
-    for (const PlannedAddress& address : pool.addresses) {
-      if (exports_to_subnets(pool)) append_item(clients, subnet_of(address.ip, std::stoi(address.prefix_length)), " ");
-    }
+    const std::string clients = pool.option("clients");
     const bool has_datasets = !pool.zfs.empty() && !clients.empty();
     const std::string id = pool.option("serial").empty() ? files::export_id_for(pool.seed) : pool.option("serial");
     const std::string options = "rw,sync,no_subtree_check,fsid=" + id + (has_datasets ? ",crossmnt" : "");

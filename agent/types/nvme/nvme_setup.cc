@@ -43,7 +43,12 @@ class NvmeSetup final : public BlockSetup {
   }
 
   ServiceKeys service() const override {
-    return {"nvme", true, {"clients", "target", "lun", "serial", "transport"}, {"clients", "lun"}};
+    return {"nvme",
+            true,
+            {"clients", "target", "lun", "serial", "transport"},
+            {"clients", "lun"},
+            "the names in their /etc/nvme/hostnqn",
+            "nqn.2026-01.org.example:host1"};
   }
 
   // Each port follows its address, because the kernel can listen only on an address that is already configured.

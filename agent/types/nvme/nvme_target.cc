@@ -4,9 +4,11 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include "agent/base/os/folders.h"
 #include "agent/types/block/backing_disks.h"
 #include "ccm/base/fd.h"
+#include "ccm/base/lock_file.h"
 #include "ccm/base/port_eviction.h"
 
 namespace hapair::block {
@@ -15,6 +17,7 @@ namespace {
 const std::string kNvmet = "/sys/kernel/config/nvmet";
 const std::string kHosts = kNvmet + "/hosts/";
 const std::string kPorts = kNvmet + "/ports/";
+const std::string kSubsystems = kNvmet + "/subsystems/";
 // A high ID, which avoids those of manually configured ports.
 constexpr int kFirstPortId = 17480;
 
@@ -40,10 +43,31 @@ std::string new_port(Configfs& fs) {
   return {};
 }
 
+// The kernel starts to listen when the first subsystem is linked. An RDMA adapter learns of a new address a moment
+// late.
+Outcome link_to_port(const std::string& nqn, const std::string& port) {
+  constexpr int kLinkTries = 250;
+  constexpr useconds_t kLinkPauseUs = 20'000;
+  const std::string ip = value_in(port + "/addr_traddr");
+  const std::string transport = value_in(port + "/addr_trtype");
+  const std::string link = port + "/subsystems/" + nqn;
+  Configfs linking;
+  for (int tries = 0; tries < kLinkTries; ++tries, ::usleep(kLinkPauseUs)) {
+    linking = Configfs();
+    linking.link(kSubsystems + nqn, link);
+    if (linking.ok()) return {};
+    if (tries == 0 && transport == "tcp") free_port(ip + ":" + value_in(port + "/addr_trsvcid"));
+  }
+  return std::unexpected("nvmet cannot listen on " + ip + " over " + transport + ": " + linking.outcome().error());
+}
+
+// Held while a running subsystem is away from its ports, so that their monitors do not take that for a failure.
+// Access must end even without it.
+Fd lock_ports() { return lock_file("/run/hapair-nvme.lock", std::chrono::seconds(10), "").value_or(Fd()); }
+
 }  // namespace
 
-NvmeSubsystem::NvmeSubsystem(Target target)
-    : target_(std::move(target)), folder_(kNvmet + "/subsystems/" + target_.name) {}
+NvmeSubsystem::NvmeSubsystem(Target target) : target_(std::move(target)), folder_(kSubsystems + target_.name) {}
 
 KernelTarget::State NvmeSubsystem::state() const {
   if (!path_exists(folder_)) return State::absent;
@@ -80,10 +104,29 @@ void NvmeSubsystem::apply_namespaces(Configfs& fs) const {
   }
 }
 
-void NvmeSubsystem::apply_hosts(Configfs& fs) const {
-  for (const std::string& host : links_in(folder_ + "/allowed_hosts")) {
-    if (std::ranges::count(target_.hosts, host) == 0) remove_host(fs, folder_, host);
+// nvmet checks its list only when a host connects, and cannot disconnect a single one. So the subsystem leaves its
+// ports for a moment, and the other hosts reconnect as after a move. It leaves first: if this process dies, the ports
+// fail, whereas nothing would show that a removed host is still connected.
+void NvmeSubsystem::revoke_hosts(Configfs& fs) const {
+  std::vector<std::string> removed = links_in(folder_ + "/allowed_hosts");
+  std::erase_if(removed, [this](const std::string& host) { return std::ranges::count(target_.hosts, host) > 0; });
+  if (removed.empty() && (target_.open || value_in(folder_ + "/attr_allow_any_host") != "1")) return;
+  const Fd lock = lock_ports();
+  std::vector<std::string> ports;
+  for (const std::string& id : target_.open ? std::vector<std::string>() : folders_in(kPorts)) {
+    const std::string link = (kPorts + id).append("/subsystems/").append(target_.name);
+    if (!path_exists(link)) continue;
+    fs.remove(link);
+    ports.push_back(kPorts + id);
   }
+  for (const std::string& host : removed) remove_host(fs, folder_, host);
+  fs.set(folder_ + "/attr_allow_any_host", "0");
+  for (const std::string& port : ports) {
+    if (const Outcome linked = link_to_port(target_.name, port); !linked) fs.fail(linked.error());
+  }
+}
+
+void NvmeSubsystem::apply_hosts(Configfs& fs) const {
   fs.set(folder_ + "/attr_allow_any_host", target_.open ? "1" : "0");
   for (const std::string& host : target_.hosts) {
     fs.make(kHosts + host);
@@ -93,9 +136,10 @@ void NvmeSubsystem::apply_hosts(Configfs& fs) const {
 
 Outcome NvmeSubsystem::apply() const {
   if (Outcome loaded = load_module("nvmet"); !loaded) return loaded;
+  Configfs fs;
+  revoke_hosts(fs);
   const auto opened = open_disks(target_.disks);
   if (!opened) return std::unexpected(opened.error());
-  Configfs fs;
   fs.make(folder_);
   fs.set(folder_ + "/attr_serial", target_.serial);
   apply_namespaces(fs);
@@ -127,14 +171,14 @@ std::string NvmeListener::find() const {
 
 KernelTarget::State NvmeListener::state() const {
   const std::string folder = find();
-  return !folder.empty() && path_exists(folder + "/subsystems/" + port_.nqn) ? State::serving : State::absent;
+  if (folder.empty()) return State::absent;
+  const std::string link = folder + "/subsystems/" + port_.nqn;
+  if (path_exists(link)) return State::serving;
+  const Fd lock = lock_ports();
+  return path_exists(link) ? State::serving : State::absent;
 }
 
-// The kernel starts to listen when the first subsystem is linked. An RDMA adapter learns of a new address a moment
-// late.
 Outcome NvmeListener::apply() const {
-  constexpr int kLinkTries = 250;
-  constexpr useconds_t kLinkPauseUs = 20'000;
   if (Outcome loaded = load_module("nvmet_" + port_.transport); !loaded) return loaded;
   Configfs fs;
   std::string folder = find();
@@ -145,15 +189,7 @@ Outcome NvmeListener::apply() const {
     fs.write(folder + "/addr_trsvcid", port_.port);
     fs.write(folder + "/addr_traddr", port_.ip);
   }
-  Configfs linking = fs;
-  for (int tries = 0; fs.ok() && tries < kLinkTries; ++tries, ::usleep(kLinkPauseUs)) {
-    linking = Configfs();
-    linking.link(kNvmet + "/subsystems/" + port_.nqn, folder + "/subsystems/" + port_.nqn);
-    if (linking.ok()) return {};
-    if (tries == 0 && port_.transport == "tcp") free_port(port_.ip + ":" + port_.port);
-  }
-  return std::unexpected("nvmet cannot listen on " + port_.ip + " over " + port_.transport + ": " +
-                         linking.outcome().error());
+  return fs.ok() ? link_to_port(port_.nqn, folder) : fs.outcome();
 }
 
 Outcome NvmeListener::remove() const {

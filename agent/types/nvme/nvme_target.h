@@ -17,6 +17,7 @@ class NvmeSubsystem final : public KernelTarget {
   [[nodiscard]] Outcome remove() const override;
 
  private:
+  void revoke_hosts(Configfs& fs) const;
   void apply_namespaces(Configfs& fs) const;
   void apply_hosts(Configfs& fs) const;
 

@@ -27,6 +27,9 @@ struct ServiceKeys {
   bool is_block = false;
   std::vector<std::string_view> keys{};   // its own keys of a planned pool
   std::vector<std::string_view> lists{};  // those that may be repeated
+  // With these, a new pool must name its clients: what they are, and an example.
+  std::string_view clients_are{};
+  std::string_view example_clients{};
 };
 
 // How a Linux client uses a pool, with the settings that reconnect quickly.

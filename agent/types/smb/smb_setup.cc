@@ -95,8 +95,12 @@ class SmbSetup final : public TypeSetup {
   }
 
   ServiceKeys service() const override {
-    return {
-        "smb", false, {"clients", "share", "realm", "workgroup", "macs", "persistent_handles"}, {"clients", "share"}};
+    return {"smb",
+            false,
+            {"clients", "share", "realm", "workgroup", "macs", "persistent_handles"},
+            {"clients", "share"},
+            "addresses, networks or host names",
+            "192.0.2.21,192.0.2.128/25"};
   }
 
   Checked check_plan(const PlannedPool& pool) const override {

@@ -3,7 +3,7 @@
 import json
 import os
 
-from .layout import ADDRESSES, NETWORK_BITS, POOLS, partner_of
+from .layout import ADDRESSES, INITIATORS, NETWORK_BITS, POOLS, partner_of
 
 SECRET_BYTES = 64
 GIVEBACK_STABLE_MS = 2000  # a fifth of hapair's own default: nobody waits for it
@@ -20,7 +20,8 @@ def resources_of(pool):
          "parameters": {"device": f"/run/disks/{pool.name}", "directory": pool.directory, "fstype": pool.filesystem,
                         "run_fsck": "no", "force_unmount": "safe"}},
         {"name": "target", "type": "ocf:heartbeat:iSCSITarget", "after": [],
-         "parameters": {"implementation": "tgt", "iqn": pool.iqn, "tid": str(pool.tid), "allowed_initiators": "ALL"}},
+         "parameters": {"implementation": "tgt", "iqn": pool.iqn, "tid": str(pool.tid),
+                        "allowed_initiators": INITIATORS}},
         {"name": "lun", "type": "ocf:heartbeat:iSCSILogicalUnit", "after": ["fs", "target"],
          "parameters": {"implementation": "tgt", "target_iqn": pool.iqn, "lun": "1", "path": pool.backing,
                         "scsi_id": pool.name, "scsi_sn": pool.name, "tgt_bstype": "rdwr", "tgt_bsoflags": "sync"}},

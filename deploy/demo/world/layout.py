@@ -56,6 +56,7 @@ POOLS = (
 )
 NETWORK_BITS = 24
 ADDRESSES = {"alpha": "10.86.0.1", "beta": "10.86.0.2", "client": "10.86.0.10"}
+INITIATORS = "10.86.0.0/28"  # the client, and the nodes, whose drills probe the pools
 RAIL_ADDRESSES = {"alpha": "10.87.0.1", "beta": "10.87.0.2"}  # of a world that has such an interconnect
 
 

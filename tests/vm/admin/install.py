@@ -19,7 +19,8 @@ BASE = ("systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-ser
 POOLS = {"files": ("alpha", "10.9.1.100"), "homes": ("beta", "10.9.1.101")}
 # The lab's values for those of Getting started.
 EXAMPLE_VALUES = {"scsi-pool-a": "virtio-files", "pool-a": "files", r"10\.11\.0\.": "10.9.0.",
-                  r"192\.0\.2\.10": POOLS["files"][1], "'ipmi [^']*'": "fence_lab"}
+                  r"192\.0\.2\.10": POOLS["files"][1], r"192\.0\.2\.3": "10.9.1.3",
+                  "'ipmi [^']*'": "fence_lab"}
 LONG_S = 600
 C_PROGRAM = '#include <hapair/hapair_ports.h>\nint main(void) { hapair_client_close(0); return 0; }\n'
 CMAKE_PROJECT = """cmake_minimum_required(VERSION 3.25)
@@ -191,7 +192,7 @@ class Story:
         before = self.stops()
         home, address = POOLS["homes"]
         said = self.beta.must(f"hapair pool add name=homes,home={home},device=/dev/disk/by-id/virtio-homes,"
-                              f"directory=/srv/homes,fstype=ext4,ip={address}/24,service=nfs", LONG_S)
+                              f"directory=/srv/homes,fstype=ext4,ip={address}/24,service=nfs,clients=10.9.1.3", LONG_S)
         show(said)
         wait("beta serves the new pool", lambda: "homes" in self.beta.serves())
         self.beta.must("install -d -o nobody /srv/homes/test")

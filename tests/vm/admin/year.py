@@ -141,7 +141,7 @@ class Year:
                            LONG_S)
         with self.undisturbed():
             before = self.exports()
-            with self.shared(FILES, "export=/srv/files/more 10.9.1.7(rw)", "clients=10.9.1.8"):
+            with self.shared(FILES, "export=/srv/files/more 10.9.1.0/24(rw)", "clients=10.9.1.8"):
                 expect("/srv/files/more" in self.exports(), "the client sees the export")
                 expect("10.9.1.8" in self.alpha.hapair("pool exec files -- exportfs"), "the server has the new client")
             expect(self.exports() == before, "the client sees the old exports again")
@@ -184,7 +184,7 @@ class Year:
     def partner_down(self):
         self.lab.shut_down(self.alpha)
         self.pair.wait_served(self.beta, self.pair.pools)
-        self.beta.hapair("share add files 'export=/srv/files/late 10.9.1.7(rw)' --partner-down")
+        self.beta.hapair("share add files 'export=/srv/files/late 10.9.1.0/24(rw)' --partner-down")
         self.lab.switch_on(self.alpha)
         for server in self.lab.servers:
             wait(f"health on {server.node} names one command", lambda: {"run on beta: hapair apply"} == {

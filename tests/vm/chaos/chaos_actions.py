@@ -277,7 +277,8 @@ class Command(Action):
     def fill(self, text):
         other = "beta" if self.pool.home == "alpha" else "alpha"
         client = {"iscsi": "iqn.2026-01.lab:other", "nvme": "nqn.2026-01.lab:other"}.get(self.pool.service, "10.9.1.7")
-        share = f"'export={self.pool.directory}/extra 10.9.1.7(rw)'" if self.pool.service == "nfs" else "share=extra"
+        export = f"'export={self.pool.directory}/extra 10.9.1.0/24(rw{',no_subtree_check' * self.pool.on_zfs})'"
+        share = export if self.pool.service == "nfs" else "share=extra"
         return text.format(node=self.server.node, pool=self.pool.name, other=other, client=client, share=share,
                            alone=" --partner-down" * self.alone)
 

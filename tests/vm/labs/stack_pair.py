@@ -29,7 +29,7 @@ class Pool:
     storage: str  # disk, lvm, zfs or drbd
     address: str
     disk: str = ""  # if it is not the virtio disk with the pool's name
-    settings: str = ""  # more for --pool
+    settings: str = ""  # more for --pool; unless they name clients, the whole lab has access
     folders: tuple = ()  # for exports
     partitions: int = 0  # each is a LUN or namespace
     layer: str = ""  # lvm or zfs, on top of drbd
@@ -83,8 +83,11 @@ class Pool:
             storage += "-part1" + "".join(f",lun={self.path}-part{n}" for n in range(2, self.partitions + 1))
         directory = f",directory={self.directory}" * (self.has_files and not self.on_zfs)
         directory += f",fstype={self.fstype}" * bool(directory and self.fstype != "xfs")
+        named = "clients=" in self.settings or "export=" in self.settings
+        clients = f"{self.address.rpartition('.')[0]}.0/24" if self.has_files else "*"
+        settings = self.settings if named else f"clients={clients},{self.settings}"
         return "--pool " + shlex.quote(f"name={self.name},home={self.home},{storage}{directory},"
-                                       f"ip={self.address}/24,service={self.service},{self.settings}")
+                                       f"ip={self.address}/24,service={self.service},{settings}")
 
 
 def read_config(server):

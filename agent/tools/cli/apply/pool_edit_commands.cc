@@ -111,12 +111,13 @@ void add_pool_edits(CommandLine& line, arguments::Command group) {
   arguments::Command add = line.add(
       "add",
       {.what = "add a pool to both nodes, and start it",
-       .example = "hapair pool add name=pool-b,home=beta,lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs",
+       .example = "hapair pool add name=pool-b,home=beta,lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs,"
+                  "clients=192.0.2.21",
        .endings = apply_endings(),
        .notes = "It takes the settings of hapair init --pool, and never formats a disk."},
       [&line, options] { return add_pool_to_pair(line.common(), *options); }, group);
   add.add_option("settings", options->pool,
-                 "storage, its service and its address: name=,home=,device=,directory=,ip=,service=")
+                 "storage, its service and its address: name=,home=,device=,directory=,ip=,service=,clients=")
       .type_name("KEY=VALUE,...")
       .required();
   add.add_option("--without", options->without, "do not reserve the pool's disks")

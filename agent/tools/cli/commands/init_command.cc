@@ -342,7 +342,8 @@ void add_init(CommandLine& line) {
            "  --pool "
            "name=pool-a,home=alpha,device=/dev/disk/by-id/wwn-0x5000c500a1b2c3d4,directory=/srv/a,ip=192.0.2.10/24\n"
            "A pool can be on lvm=GROUP/VOLUME or zfs=POOL/DATASET instead of a device, and can have\n"
-           "service=nfs, iscsi or nvme, with clients= and target=. init never formats a disk.\n"
+           "service=nfs, smb, iscsi or nvme. A service needs clients=, and admits only those. init never formats a "
+           "disk.\n"
            "Without a shared disk, drbd=NODE=DISK, once for each node, replicates their local disks.\n"
            "A name such as /dev/sdb is written as the disk's name in /dev/disk/by-id. For a disk of the partner,\n"
            "that needs --apply."},
@@ -361,7 +362,7 @@ void add_init(CommandLine& line) {
   add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is a watchdog",
       "DEVICE");
   add("--pool", options->pools,
-      "storage, its service and its address: name=,home=,device=,directory=,ip=,service=", "KEY=VALUE,...");
+      "storage, its service and its address: name=,home=,device=,directory=,ip=,service=,clients=", "KEY=VALUE,...");
   add("--without", options->without, "do not set up reservations, leases, client-heartbeats or power-on; repeatable",
       "PROTECTION")
       .one_of({kProtections.begin(), kProtections.end()});

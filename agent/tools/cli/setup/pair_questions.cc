@@ -7,6 +7,7 @@
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/pool_plan.h"
 #include "agent/types/setup/plan_text.h"
+#include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -202,6 +203,19 @@ void ask_file_system(const NodeSurvey& survey, Dialog& dialog, PlannedPool& pool
   pool.file_system = dialog.ask("  File system type", has_type ? known->file_system : "xfs", take_name).value_or("");
 }
 
+void ask_clients(Dialog& dialog, PlannedPool& pool) {
+  if (check_clients(pool)) return;
+  const ServiceKeys service = setup_of(pool.service)->service();
+  dialog.say(fmt::format("  Name the hosts that may use it, by {}.", service.clients_are));
+  dialog.ask(fmt::format("  Clients, such as {}", service.example_clients), "",
+             [&pool](const std::string& text) -> Taken<bool> {
+               if (const Checked encoded = check_encoding(text); !encoded) return std::unexpected(encoded.error());
+               pool.options["clients"] = {text.starts_with("clients=") ? text.substr(text.find('=') + 1) : text};
+               if (check_clients(pool)) return true;
+               return std::unexpected("found nothing; allowed: one or more clients, separated by commas");
+             });
+}
+
 void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
   const auto storage =
       dialog.ask(fmt::format("Disk that {} normally serves", home), plan.pools.empty() ? "" : std::string(kNoneAnswer),
@@ -227,6 +241,7 @@ void ask_pool(const std::string& home, const NodeSurvey& survey, Dialog& dialog,
                if (!taken) return std::unexpected(taken.error());
                return true;
              });
+  ask_clients(dialog, pool);
   plan.pools.push_back(std::move(pool));
 }
 

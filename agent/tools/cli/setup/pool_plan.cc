@@ -167,6 +167,15 @@ Checked check_service(const PlannedPool& pool) {
   return setup_of(pool.service)->check_plan(pool);
 }
 
+// An export has its own list of clients.
+Checked check_clients(const PlannedPool& pool) {
+  const ServiceKeys service = pool.service.empty() ? ServiceKeys() : setup_of(pool.service)->service();
+  const bool named = pool.option("clients").find_first_not_of(" ,\t\r\n") != std::string::npos;
+  if (service.clients_are.empty() || named || !pool.option("export").empty()) return {};
+  return std::unexpected(fmt::format("name the hosts that may use {}, by {}: add a setting such as clients={}",
+                                     pool.name, service.clients_are, service.example_clients));
+}
+
 Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
   PlannedPool pool;
   const auto options = split_pool_options(text);
@@ -186,7 +195,7 @@ Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan) {
     return std::unexpected("home: " + not_allowed(pool.home, in_json(plan.node) + " or " + in_json(plan.partner)));
   for (const Checked& checked :
        {plan_drbd_device(plan.first_drbd_minor + static_cast<int>(plan.pools.size()), pool), check_pool_storage(pool),
-        check_service_keys(pool), check_service(pool), check_storage_is_free(pool, plan)}) {
+        check_service_keys(pool), check_service(pool), check_storage_is_free(pool, plan), check_clients(pool)}) {
     if (!checked) return std::unexpected(checked.error());
   }
   return pool;

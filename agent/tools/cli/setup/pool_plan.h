@@ -14,7 +14,9 @@ Taken<std::string> take_zfs(std::string_view text);
 Checked check_storage_is_free(const PlannedPool& pool, const PairPlan& plan);
 // Refuses addresses and options that the pool's service cannot use.
 Checked check_service(const PlannedPool& pool);
-// "name=pool-a,home=alpha,lvm=vg0/data,directory=/srv/pool-a,ip=192.0.2.10/24,service=nfs"
+// A pool with a service must name its clients.
+Checked check_clients(const PlannedPool& pool);
+// "name=pool-a,home=alpha,lvm=vg0/data,directory=/srv/pool-a,ip=192.0.2.10/24,service=nfs,clients=192.0.2.21"
 Taken<PlannedPool> take_pool(std::string_view text, const PairPlan& plan);
 // The pool's entry in hapair.json.
 std::string pool_text(const PairPlan& plan, const PlannedPool& pool);

@@ -113,6 +113,9 @@ TEST_F(RecipeDigests, StayTheSame) {
       for (nlohmann::json& resource : pool["resources"]) {
         if (!resource.contains("parameters")) continue;
         for (const char* added : {"reservations", "versions"}) resource["parameters"].erase(added);
+        for (const char* list : {"clients", "initiators", "hosts"}) {
+          if (resource["parameters"].value(list, "") == "*") resource["parameters"].erase(list);
+        }
       }
     }
     for (nlohmann::json& pool : given["pools"]) {

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
+
 namespace hapair::agent {
 namespace {
 
@@ -38,6 +40,20 @@ TEST(AccessChange, RefusesToRemoveAnEntryThatRestrictsAClient) {
   EXPECT_THAT(nfs_change("@all 10.1.0.5(ro)", "@all").refusals, ElementsAre(HasSubstr("could write /d")));
   EXPECT_THAT(change_of("nfs-server", "exports", "/d a(rw)\n/d/x a(ro)", "/d a(rw)").refusals,
               ElementsAre(HasSubstr("could write /d/x through the entry for a of /d")));
+}
+
+TEST(AccessChange, OffersNothingNewWithoutAListOfClients) {
+  for (const auto& [agent, list, objects] : {std::array{"iscsi-target", "initiators", "luns"},
+                                             {"nvme-target", "hosts", "namespaces"},
+                                             {"smb-server", "clients", "shares"}}) {
+    const bool is_smb = std::string_view(objects) == "shares";
+    const char* one = is_smb ? "a" : "1 /dev/a";
+    const char* two = is_smb ? "a\nb" : "1 /dev/a\n2 /dev/b";
+    EXPECT_THAT(access_change({}, pool_with(agent, {{objects, one}})).refusals, ElementsAre(HasSubstr(list)));
+    EXPECT_THAT(change_of(agent, objects, one, two).refusals, ElementsAre(HasSubstr(list)));
+    EXPECT_THAT(change_of(agent, objects, two, one).refusals, IsEmpty());
+    EXPECT_THAT(access_change({}, pool_with(agent, {{objects, one}, {list, "*"}})).refusals, IsEmpty());
+  }
 }
 
 TEST(AccessChange, IsSilentIfNobodyGainsARight) {

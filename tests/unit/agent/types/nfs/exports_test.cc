@@ -1,8 +1,13 @@
 #include <gtest/gtest.h>
 
+#include <array>
 #include <filesystem>
+#include <fstream>
 
 #include "agent/types/nfs/export_table.h"
+#include "agent/types/nfs/nested_exports.h"
+#include "agent/types/nfs/nfs_options.h"
+#include "agent/types/nfs/unchecked_folders.h"
 #include "tests/unit/agent/temp_folder.h"
 #include "tests/unit/agent/types/files/settings_in.h"
 
@@ -74,9 +79,71 @@ TEST(Exports, ClientsKeepTheirMeaning) {
   for (const char* clients : {"(ro) 10.1.0.5", "10.1.0.5(ro"}) EXPECT_EQ(text_of(parse("clients", clients)), "");
 }
 
-TEST(Exports, AReadOnlyExportInsideAWritableOneGetsAWarning) {
-  EXPECT_EQ(export_warnings(parse("exports", "/d 10.1.0.0/16(rw)\n/d/a/b 10.1.2.3(ro)").exports).size(), 1U);
-  EXPECT_TRUE(export_warnings(parse("exports", "/d 10.1.0.0/16(rw)\n/d/a 10.2.0.1(ro)").exports).empty());
+// The clients above the last export that get around its list.
+std::string bypasses(const std::string& lines, const std::vector<std::string>& mount_points = {}) {
+  const std::vector<NfsExport> exports = parse("exports", lines).exports;
+  std::string hosts;
+  for (const Bypass& bypass : NestedExports(exports, mount_points).bypasses_of(exports.back()))
+    hosts += bypass.client->host.text + ";";
+  return hosts;
+}
+
+TEST(NestedExports, FindsWhoGetsMoreThroughAnExportAbove) {
+  for (const auto& [above, folder, expected] : std::vector<std::array<std::string, 3>>{
+           {"10.1.0.0/16(rw)", "10.1.2.3(rw)", "10.1.0.0/16;"},
+           {"10.1.0.0/16(rw)", "*(ro)", "10.1.0.0/16;"},
+           {"10.1.0.0/16(rw)", "10.1.0.0/16(rw) 10.1.2.3(ro)", "10.1.0.0/16;"},
+           {"10.1.0.0/16(rw)", "10.1.0.0/16(rw) desk(ro)", "10.1.0.0/16;"},
+           {"10.1.0.5(rw,no_root_squash) 10.1.0.6(rw)", "*(rw)", "10.1.0.5;"},
+           {"10.1.0.5(rw)", "10.1.0.5(rw,all_squash)", "10.1.0.5;"},
+           {"desk(ro)", "10.1.0.0/16(rw)", "desk;"},
+           {"10.1.0.0/16(ro)", "10.0.0.0/8(ro) 10.1.2.3(rw)", ""},
+           {"10.1.0.0/16(rw) 10.1.2.3(ro) desk(ro)", "10.1.0.0/16(rw) 10.1.2.3(ro) desk(ro)", ""},
+           {"10.1.0.0/16(rw)", "10.1.0.0/16(rw) 10.2.0.1(ro) @guests(ro) *(ro)", ""},
+           {"backup(rw)", "backup(rw) desk(ro) 10.1.0.0/16(ro)", ""}}) {
+    EXPECT_EQ(bypasses(std::string("/d ").append(above).append("\n/d/a/b ").append(folder)), expected)
+        << above << folder;
+  }
+  EXPECT_EQ(bypasses("/d/a *(rw)\n/d/ab 10.1.0.5(ro)"), "");
+}
+
+TEST(NestedExports, OnlyCrossmntLeadsIntoAnotherFileSystem) {
+  EXPECT_EQ(bypasses("/d *(rw)\n/d/a/b 10.1.0.5(ro)", {"/d"}), "*;");
+  EXPECT_EQ(bypasses("/d *(rw)\n/d/a/b 10.1.0.5(ro)", {"/d", "/d/a"}), "");
+  EXPECT_EQ(bypasses("/d *(rw)\n/d/a 10.1.0.5(ro,mountpoint)"), "");
+  EXPECT_EQ(bypasses("/d *(rw,crossmnt)\n/d/a 10.1.0.5(ro,mountpoint)"), "*;");
+  EXPECT_EQ(bypasses("/d *(rw,crossmnt)\n/d/a *(ro,mountpoint)"), "");
+}
+
+TEST(ExportTable, OnlyFoldersThatAnEarlierReleaseHasServedStayUnchecked) {
+  for (const bool was_served : {false, true}) {
+    const test::TempFolder folder;
+    const std::string& top = folder.path();
+    for (const char* name : {"first one", "later", "state/nfsdcld"}) std::filesystem::create_directories(folder / name);
+    const auto checks = [&](const std::string& lines) {
+      const Settings settings = settings_in({{"directory", top}, {"clients", "10.1.0.5"}, {"exports", lines}});
+      std::vector<bool> checked;
+      for (const NfsExport& entry : resolve_exports(settings, unchecked_folders(folder / "state", settings)).exports)
+        checked.push_back(last_of(entry.clients.at(0).options, "subtree_check", "no_subtree_check") == "subtree_check");
+      return checked;
+    };
+    const std::string first = top + "/first\\040one *(rw)\n";
+    if (was_served) std::ofstream(folder / "state/nfsdcld/main.sqlite").put('x');
+    EXPECT_EQ(checks(first), (std::vector{false, !was_served}));
+    std::ofstream(folder / "state/nfsdcld/main.sqlite").put('x');
+    EXPECT_EQ(checks(first + top + "/later *(rw)"), (std::vector{false, !was_served, true}));
+    EXPECT_EQ(checks(top + "/first\\040one *(subtree_check)\n" + top + "/later *(no_subtree_check)"),
+              (std::vector{false, true, false}));
+  }
+}
+
+TEST(ExportTable, AFolderWithTheOptionMountpointMustBeOne) {
+  const test::TempFolder folder;
+  std::filesystem::create_directory(folder / "a");
+  const ExportTable table =
+      resolve_exports(settings_in({{"directory", folder.path()}, {"exports", folder / "a" + " *(mp)"}}));
+  EXPECT_TRUE(table.exports.empty());
+  EXPECT_TRUE(table.problems.at(0).contains("no file system is mounted"));
 }
 
 // The fsid is part of the clients' file handles. The second one is FNV-1a of "/a".
@@ -90,7 +157,7 @@ TEST(ExportTable, FileHandlesDependOnlyOnTheFolder) {
   ASSERT_EQ(table.exports.size(), 2U);
   EXPECT_EQ(export_text(table.exports[0]), top + " 10.1.0.5(sync,no_subtree_check,fsid=1,rw)");
   EXPECT_TRUE(export_text(table.exports[1])
-                  .contains("/a 127.0.0.1(sync,no_subtree_check,fsid=0880948edeab1be9-5aa073305546ddad,rw)"));
+                  .contains("/a 127.0.0.1(sync,subtree_check,fsid=0880948edeab1be9-5aa073305546ddad,rw)"));
   ASSERT_EQ(table.problems.size(), 2U);
   EXPECT_TRUE(table.problems[0].contains("symbolic link"));
   EXPECT_TRUE(table.problems[1].contains("create it"));
