@@ -74,7 +74,7 @@ class Misread(recipes_test.WithAgents):
         pool = f"{FILES},ip=192.0.2.10/24,service=nfs,clients=10.1.0.0/24,export=/srv/p/hr "
         for clients in ("10.1.0.7(rw)", "*(ro)"):
             said = " ".join(self.said(pool + clients, EX_CONFIG).split())
-            self.assertIn("10.1.0.0/24 can use /srv/p/hr through the export of /srv/p", said)
+            self.assertIn("/srv/p/hr gives some clients less", said)
             self.assertIn("also to 10.1.0.0/24 (read and write) through /srv/p", said)
         self.said(pool + "10.1.0.0/24(rw) 10.2.0.7(ro)", 0)
 

@@ -170,6 +170,14 @@ class Shares(WithoutDaemons):
         self.change("share", "add", "luns", "clients=iqn.2026-01.org.example:c", "--replace", status=0)
         self.change("share", "add", "luns", "lun=/dev/vg/more", status=0)
 
+    def test_a_new_client_of_the_whole_pool_must_be_in_each_folder_s_list(self):
+        self.set_up("name=files,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=nfs,"
+                    "clients=10.88.1.5,10.88.1.6,export=/srv/p/hr 10.88.1.0/24(rw)")
+        self.change("share", "add", "files", "clients=10.88.2.5", status=78)
+        self.change("share", "add", "files", "clients=10.88.2.5,export=/srv/p/hr 10.88.2.5(rw)", status=0)
+        self.change("share", "remove", "files", "export=/srv/p/hr 10.88.2.5(rw)", status=78)
+        self.change("share", "remove", "files", "clients=10.88.2.5", status=0)
+
     def test_a_name_that_is_not_there_is_not_removed_while_other_steps_are_pending(self):
         self.set_up("name=office,home=alpha,device=/dev/disk/by-id/x,directory=/srv/p,ip=10.88.1.100/24,service=smb,"
                     "clients=*,share=a,share=b")

@@ -115,13 +115,10 @@ void review_export(const files::NfsExport& entry, const std::vector<files::Bypas
   if (bypasses.size() == files::NestedExports::kMostBypasses) text += "; and possibly to more";
   review.grant(entry.path + " is exported to " + text);
   if (bypasses.empty()) return;
-  const files::Bypass& first = bypasses.front();
-  review.problem(
-      "exports",
-      fmt::format(
-          "{0} can use {1} through the export of {2}, with more rights than the folder's own list "
-          "gives; add the client to that list with the same options, or export folders side by side in place of {2}",
-          first.client->host.text, entry.path, first.above->path));
+  // The text names no client. Otherwise the removal of one would make it a new problem, and be refused.
+  review.problem("exports", entry.path +
+                                " gives some clients less than they get through an export above it; add that export's "
+                                "clients to its list with the same options, or export folders side by side");
 }
 
 class NfsSetup final : public TypeSetup {
