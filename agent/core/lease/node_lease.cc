@@ -84,7 +84,12 @@ void NodeLease::follow_revocation(Instant now) {
   if (std::exchange(was_waived_, waived()) && !waived()) until_ = now + basis_.duration();
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     if (!lost(now, i) || !possesses(i)) continue;
-    partner_.on_overruled(now);
+    // A restarted hapaird inherits no lease for a stopped pool. That ends its proofs, but the partner has not acted.
+    if (until_ || revoked() || stores_claims() || view_.pools[i].held_here()) {
+      partner_.on_overruled(now);
+    } else {
+      partner_.proof().on_return(now);
+    }
     if (view_.copies.held(i)) cover_again(now, i);
     if (!view_.pools[i].held_here()) store_.give_up(i);
   }
