@@ -116,7 +116,7 @@ std::string new_trouble(const OptionalStatus& before, const OptionalStatus& afte
       continue;
     if (alone && finding.pool().empty()) continue;
     const bool old =
-        (is_connected(before) || (alone && before)) &&
+        (is_connected(before) || (before && (alone || finding.check() == "configuration"))) &&
         std::ranges::count(before->health().findings(), finding.text(), &control::v1::HealthFinding::text) > 0;
     if (!old) return finding.text();
   }
