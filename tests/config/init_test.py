@@ -165,7 +165,7 @@ class Replicated(Start):
                 ("drbd=alpha=/dev/disk/by-id/b", (), "NODE=PATH for both nodes"),
                 ("drbd=/dev/sd;b", (), "a path below /dev")):
             with self.subTest(storage):
-                done = self.with_pool(storage, without=without)
+                done = self.with_pool(storage, "--without", "fencing", without=without)
                 self.assertIn(done.returncode, (2, 78))
                 self.assertIn(cause, done.stdout + done.stderr)
 
@@ -206,7 +206,7 @@ class Flags(Start):
         self.assert_belong_together()
 
     def test_with_neither_an_operator_decides(self):
-        self.assertEqual(self.init(without=("--fence", "--partner-fence")).returncode, 0)
+        self.assertEqual(self.init("--without", "fencing", without=("--fence", "--partner-fence")).returncode, 0)
         self.assertIn('"takeover": {"automatic": false}', self.read("hapair.beta.json"))
         self.assert_belong_together()
 

@@ -35,7 +35,8 @@ class WithAgents(unittest.TestCase):
     def init(self, *pools, code=0, more=()):
         options = [word for i, pool in enumerate(pools) for word in ("--pool", f"name=Pool_{i},home=alpha,{pool}")]
         done = self.files.run("init", "--force", "--json", "--dir", self.file.parent, "--node", "alpha", "--partner",
-                              "beta", "--link", "127.0.0.1=127.0.0.2", *more, *options, stdin=subprocess.DEVNULL)
+                              "beta", "--link", "127.0.0.1=127.0.0.2", "--without", "fencing", *more, *options,
+                              stdin=subprocess.DEVNULL)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return json.loads(done.stdout)
 

@@ -54,7 +54,8 @@ WHOLE = """{
     "devices": [
       {"name": "f1", "type": "agent", "agent": "/bin/true", "options": {"a": true}, "action": "off", "timeout_ms": 20000, "delay_ms": 0, "level": 1},
       {"name": "f2", "type": "poison", "timeout_ms": 20000, "delay_ms": 0, "level": 2}],
-    "attempts": 3, "retry_ms": 2000, "off_ms": 5000, "limit": 3, "limit_within_ms": 3600000},
+    "attempts": 3, "retry_ms": 2000, "off_ms": 5000, "limit": 3, "limit_within_ms": 3600000,
+    "accept_suspend_risk": false},
   "takeover": {"automatic": true, "hold_ms": 25, "silence_ms": 4000, "agent_silent_ms": 30000, "ccm_silent_ms": 30000, "storage_stalled_ms": 30000,
                "reboot_silent_ms": 180000},
   "giveback": {"automatic": true, "stable_ms": 10000, "bound_ms": 10000, "limit": 3, "limit_within_ms": 3600000},

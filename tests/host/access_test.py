@@ -110,7 +110,7 @@ class Access(smb_test.WithPair):
         pair.shell("beta", f"chmod 600 {FILE}")
         options = '"hexadecimal_kg": "0123abcd", "odd": "unknown-value"'
         pair.shell("alpha", f"""sed -i 's/"ip": "10.0.0.1[12]"/&, {options}/' {FILE}; chmod 666 {FILE}""")
-        self.assertIn("other accounts can change", pair.run("alpha", "hapair", "reload").stderr)
+        self.assertIn("other accounts can change", pair.run("alpha", "hapair", "check", "--json").stdout)
         self.assertIn("every account can read the passwords", self.warnings("alpha"))
         pair.wait_health("beta", "every account can read the passwords")
         pair.shell("alpha", f"chmod 644 {FILE}")

@@ -71,7 +71,8 @@ class Nfs(unittest.TestCase):
                              f"clients={clients}", *(f"export={line}" for line in exports)])
         told = self.run_with_names(f"{apply_test.BUILD_FOLDER}/agent/cli/hapair", "init", "--force", "--json", "--dir",
                                    self.folder / "etc", "--node", "alpha", "--partner", "beta", "--link",
-                                   "127.0.0.1=127.0.0.2", "--without", "reservations", "--pool", settings)
+                                   "127.0.0.1=127.0.0.2", "--without", "reservations", "--without", "fencing",
+                                   "--pool", settings)
         told = json.loads(told)
         return not told["problems"], {line.split()[1]: re.findall(r"(\S+) \((read[^)]*)\)", line.split("; also")[0])
                                       for line in told["access"]}

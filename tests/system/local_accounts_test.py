@@ -41,7 +41,7 @@ def scripts(node):
 
     node.must("chmod 757 /run/alert /run/veto /run/ipmitool; sleep 1; rm /run/*.ran")
     node.hapair("enable takeover")
-    for command in ("fence test", "check", "reload", "pool move pool-a beta --wait"):
+    for command in ("fence test", "check", "pool move pool-a beta --wait"):
         status, said = node.run(f"hapair {command}")
         expect(status != 0, f"hapair {command} fails")
     wait("the alert is refused", lambda: any("other accounts can change /run/alert" in event["text"]

@@ -149,8 +149,8 @@ class IscsiSetup final : public BlockSetup {
   }
 
   // Discovery would also log in to the other pools on that node.
-  ClientHelp client_help(const ResourceConfig& resource, const PoolConfig&,
-                         const std::vector<std::string>& addresses) const override {
+  ClientHelp client_help(const ResourceConfig& resource, const PoolConfig&, const std::vector<std::string>& addresses,
+                         std::int64_t timeout_s) const override {
     if (resource.agent != "iscsi-target" && resource.agent != "iSCSITarget") return {};
     const std::vector<std::string> portals = portals_of(resource, addresses);
     const std::string node = "iscsiadm --mode node --targetname " + shell_quoted(resource.parameter("iqn"));
@@ -164,6 +164,7 @@ class IscsiSetup final : public BlockSetup {
     update("node.session.iscsi.DefaultTime2Wait", "0");
     // The new owner resets an open connection at once, but cannot hurry a redial. With a second path, give up early.
     if (portals.size() == 1) update("'node.conn[0].timeo.noop_out_timeout'", "25");
+    if (portals.size() == 1) update("node.session.timeo.replacement_timeout", std::to_string(timeout_s).c_str());
     update("node.startup", "automatic");
     if (!resource.parameter("chap_file").empty() || !resource.parameter("incoming_username").empty()) {
       update("node.session.auth.authmethod", "CHAP");

@@ -184,7 +184,7 @@ class NfsSetup final : public TypeSetup {
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
-                         const std::vector<std::string>& addresses) const override {
+                         const std::vector<std::string>& addresses, std::int64_t /*timeout_s*/) const override {
     if (resource.agent != "nfs-server") return {};
     const auto exports = files::parse_exports(resource.settings()).exports;
     const std::string path = exports.empty() ? resource.parameter("directory") : exports.front().path;

@@ -82,34 +82,30 @@ class NvmeSetup final : public BlockSetup {
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
-                         const std::vector<std::string>& addresses) const override {
+                         const std::vector<std::string>& addresses, std::int64_t timeout_s) const override {
     if (resource.agent != "nvme-target" && resource.agent != "nvmet-subsystem") return {};
     block::NvmePort port{.nqn = resource.parameter("nqn"), .ip = "", .port = "4420", .transport = "tcp"};
     for (const ResourceConfig& each : pool.resources) {
       if (each.agent == "nvme-port") port = block::parse_nvme_port(each.settings());
     }
+    constexpr std::int64_t kUsualLossTimeoutS = 600;
     ClientHelp help{{"modprobe " + shell_quoted("nvme-" + port.transport)},
                     addresses.size() > 1 ? "\n# Linux joins the paths into one device.\n" : ""};
     for (const std::string& address : addresses)
-      help.commands.push_back(
-          fmt::format("nvme connect --transport {} --traddr {} --trsvcid {} --nqn {} --reconnect-delay 1",
-                      shell_quoted(port.transport), shell_quoted(address), shell_quoted(port.port),
-                      shell_quoted(resource.parameter("nqn"))));
+      help.commands.push_back(fmt::format(
+          "nvme connect --transport {} --traddr {} --trsvcid {} --nqn {} --reconnect-delay 1 --ctrl-loss-tmo {}",
+          shell_quoted(port.transport), shell_quoted(address), shell_quoted(port.port),
+          shell_quoted(resource.parameter("nqn")), std::max(timeout_s, kUsualLossTimeoutS)));
     return help;
   }
 
   ClientGuide client_guide(const ResourceConfig&, const ClientRequest& request) const override {
-    constexpr std::int64_t kUsualLossTimeoutS = 600;
     if (request.kind == ClientKind::esxi)
       return {.warnings = {"VMFS needs fused commands, which Linux's NVMe target refuses; use an iSCSI or NFS pool"}};
     if (request.kind == ClientKind::windows)
       return {
           .warnings = {"hapair has no steps for NVMe on Windows, and offers no NVMe reservations; use an iSCSI pool"}};
     ClientGuide guide{request.linux_commands};
-    for (std::string& step : guide.steps) {
-      if (step.starts_with("nvme connect"))
-        step += fmt::format(" --ctrl-loss-tmo {}", std::max(request.timeout_s, kUsualLossTimeoutS));
-    }
     guide.steps.emplace_back("# Repeat this at each boot of each host. Then put a shared volume group on the disk.");
     add_hypervisor_timeouts(request, guide);
     return guide;

@@ -119,17 +119,19 @@ std::string identity_settings(const PoolConfig& old) {
          "serial=" + pool.option("serial");
 }
 
-ClientHelp client_help(const PoolConfig& pool) {
+ClientHelp client_help(const PoolConfig& pool, std::int64_t timeout_s) {
   const std::vector<std::string> addresses = service_addresses(pool);
   const TypeSetup* setup = addresses.empty() ? nullptr : setup_of(agent::service_of(pool).service);
   for (std::size_t i = 0; setup != nullptr && i < pool.resources.size(); ++i) {
-    if (ClientHelp help = setup->client_help(pool.resources[i], pool, addresses); !help.commands.empty()) return help;
+    if (ClientHelp help = setup->client_help(pool.resources[i], pool, addresses, timeout_s); !help.commands.empty())
+      return help;
   }
   return {};
 }
 
 ClientGuide client_guide(const PoolConfig& pool, ClientKind kind, std::int64_t timeout_s) {
-  const ClientRequest request{kind, pool.name.text(), timeout_s, service_addresses(pool), client_help(pool).commands};
+  const ClientRequest request{kind, pool.name.text(), timeout_s, service_addresses(pool),
+                              client_help(pool, timeout_s).commands};
   const TypeSetup* setup = request.linux_commands.empty() ? nullptr : setup_of(agent::service_of(pool).service);
   for (std::size_t i = 0; setup != nullptr && i < pool.resources.size(); ++i) {
     ClientGuide guide = setup->client_guide(pool.resources[i], request);

@@ -66,7 +66,8 @@ class TypeSetup {
   }
   // Called for each resource until one has commands. There is at least one address.
   [[nodiscard]] virtual ClientHelp client_help(const ResourceConfig&, const PoolConfig&,
-                                               const std::vector<std::string>& /*addresses*/) const {
+                                               const std::vector<std::string>& /*addresses*/,
+                                               std::int64_t /*timeout_s*/) const {
     return {};
   }
   // Called for each resource until one has steps or warnings.
@@ -95,7 +96,8 @@ std::string pool_text(Recipe recipe);
 bool keep_identity(const PoolConfig& old, PlannedPool& pool);
 // The settings that give a new pool the identity of `old`, such as "target=NAME,serial=TEXT". May be empty.
 std::string identity_settings(const PoolConfig& old);
-ClientHelp client_help(const PoolConfig& pool);
+// `timeout_s` is how long a client should wait for the pool.
+ClientHelp client_help(const PoolConfig& pool, std::int64_t timeout_s);
 ClientGuide client_guide(const PoolConfig& pool, ClientKind kind, std::int64_t timeout_s);
 
 }  // namespace hapair::cli

@@ -141,7 +141,7 @@ class SmbSetup final : public TypeSetup {
   }
 
   ClientHelp client_help(const ResourceConfig& resource, const PoolConfig& pool,
-                         const std::vector<std::string>& addresses) const override {
+                         const std::vector<std::string>& addresses, std::int64_t /*timeout_s*/) const override {
     if (resource.agent != "smb-server") return {};
     const files::SmbServer server = files::parse_smb_server(resource.settings());
     const std::string path = "//" + addresses.front() + "/" + share_for_clients(server).name;

@@ -14,6 +14,7 @@
 
 #include "agent/base/os/secrets.h"
 #include "agent/config/pair_comparison.h"
+#include "agent/config/takeover_timeline.h"
 #include "agent/rules/config_rules.h"
 #include "agent/tools/cli/apply/pair_apply.h"
 #include "agent/tools/cli/commands/definitions.h"
@@ -115,7 +116,8 @@ std::vector<std::string> next_of(const PairPlan& plan) {
 std::vector<std::string> client_lines(const agent::AgentConfig& config) {
   std::vector<std::string> lines;
   for (const agent::PoolConfig& pool : config.pools) {
-    if (const auto commands = client_help(pool).commands; !commands.empty()) lines.push_back(joined(commands, " && "));
+    const auto commands = client_help(pool, agent::longest_takeover(config, pool).client_timeout_s()).commands;
+    if (!commands.empty()) lines.push_back(joined(commands, " && "));
   }
   return lines;
 }
@@ -206,14 +208,27 @@ ProtectionProbes probes_for(const PairSurvey& survey) {
   return probes;
 }
 
+Taken<bool> take_yes_or_no(const std::string& answer) {
+  if (answer == "yes" || answer == "y" || answer == "no" || answer == "n") return answer.starts_with('y');
+  return std::unexpected("allowed: yes or no");
+}
+
+// Empty if each node can prove that the other has stopped, or the operator accepts a pair without that.
+std::string refuse_without_proof(const InitOptions& options, const PairPlan& plan, Dialog& dialog) {
+  const bool has_proof = (plan.against_partner && plan.against_node) || plan.fences_by_disks || !plan.watchdog.empty();
+  if (has_proof || std::ranges::count(options.without, "fencing") > 0) return {};
+  if (dialog.has_asked() &&
+      dialog.ask("Without a fence device, no takeover is automatic. Go on", "no", take_yes_or_no).value_or(false))
+    return {};
+  return "no takeover would be automatic, because nothing could prove that a failed node has stopped. Give --fence and "
+         "--partner-fence, disks that can be reserved, or --mailbox; or accept it with --without fencing. Nothing was "
+         "written";
+}
+
 bool wants_apply(const InitOptions& options, const PairSurvey& survey, Dialog& dialog) {
   if (options.apply || !survey.partner) return options.apply;
-  const auto take = [](const std::string& answer) -> Taken<bool> {
-    if (answer == "yes" || answer == "y" || answer == "no" || answer == "n") return answer.starts_with('y');
-    return std::unexpected("allowed: yes or no");
-  };
   std::fflush(stdout);
-  return dialog.ask("\nSet up and start both nodes now", "yes", take).value_or(false);
+  return dialog.ask("\nSet up and start both nodes now", "yes", take_yes_or_no).value_or(false);
 }
 
 // The partner is new or was to be replaced, so the file that was just written for it counts, and not one that it has.
@@ -262,6 +277,8 @@ Exit initialise(Common common, const InitOptions& options) {
     return complain(common, {Exit::usage, planned.error()});
   name_replicas(common, options, survey, *plan);
   const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
+  if (const std::string refusal = refuse_without_proof(options, *plan, dialog); !refusal.empty())
+    return complain(common, {Exit::usage, refusal});
   if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<std::string> new_identities = keep_identities(own, *plan);
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
@@ -363,7 +380,8 @@ void add_init(CommandLine& line) {
       "DEVICE");
   add("--pool", options->pools,
       "storage, its service and its address: name=,home=,device=,directory=,ip=,service=,clients=", "KEY=VALUE,...");
-  add("--without", options->without, "do not set up reservations, leases, client-heartbeats or power-on; repeatable",
+  add("--without", options->without,
+      "do without reservations, leases, client-heartbeats, power-on, suspend-safety or fencing; repeatable",
       "PROTECTION")
       .one_of({kProtections.begin(), kProtections.end()});
   add("--dir", options->folder, "the folder to write to", "FILE").show_default();

@@ -32,19 +32,16 @@ std::expected<agent::PoolConfig, Failure> configured_pool(const LoadedConfig& co
   return std::unexpected(Failure{Exit::failed, "there is no pool " + name + "; see hapair pool list"});
 }
 
-// The client needs some time to notice that the pool is back.
 Exit show_client_guide(const Common& common, const agent::AgentConfig& config, const agent::PoolConfig& pool,
                        const std::string& client) {
-  constexpr std::int64_t kReconnectS = 30;
   const agent::LongestTakeover longest = agent::longest_takeover(config, pool);
-  const std::int64_t longest_s = std::chrono::ceil<std::chrono::seconds>(longest.time).count();
   const auto kind = static_cast<ClientKind>(std::ranges::find(kClientKinds, client) - kClientKinds.begin());
-  ClientGuide guide = client_guide(pool, kind, longest_s + kReconnectS);
+  ClientGuide guide = client_guide(pool, kind, longest.client_timeout_s());
   if (guide.steps.empty()) return complain(common, {Exit::failed, joined(guide.warnings, ". Also, ")});
   if (!longest.unknown.empty()) guide.warnings.push_back("add the wait for " + longest.unknown + " to each timeout");
-  print(fmt::format("# A takeover of {} takes at most {} s{}. Clients should wait {} s.\n", pool.name.view(), longest_s,
-                    longest.unknown.empty() ? "" : ", beside the wait for " + longest.unknown,
-                    longest_s + kReconnectS));
+  print(fmt::format("# A takeover of {} takes at most {} s{}. Clients should wait {} s.\n", pool.name.view(),
+                    longest.seconds(), longest.unknown.empty() ? "" : ", beside the wait for " + longest.unknown,
+                    longest.client_timeout_s()));
   for (const std::string& warning : guide.warnings) print("# Warning: " + escaped(warning) + ".\n");
   for (const std::string& step : guide.steps) print(escaped(step) + "\n");
   return Exit::ok;
@@ -54,7 +51,7 @@ Exit show_client_commands(const Common& common, const ExecOptions& options) {
   const LoadedConfig config = agent::load_agent_config(common.config);
   const auto pool = configured_pool(config, options.pool);
   if (!pool) return complain(common, pool.error());
-  const auto [commands, advice] = client_help(*pool);
+  const auto [commands, advice] = client_help(*pool, agent::longest_takeover(*config, *pool).client_timeout_s());
   if (commands.empty())
     return complain(common, {Exit::failed, options.pool + " has no NFS, SMB, iSCSI or NVMe service"});
   if (!options.client.empty()) return show_client_guide(common, *config, *pool, options.client);

@@ -16,8 +16,8 @@ class ExampleSetup final : public TypeSetup {
                {{"disk", in_json(recipe.pool.block_device())}, {"color", in_json(recipe.pool.option("color"))}});
     add_addresses(recipe, "server");
   }
-  ClientHelp client_help(const ResourceConfig&, const PoolConfig&,
-                         const std::vector<std::string>& addresses) const override {
+  ClientHelp client_help(const ResourceConfig&, const PoolConfig&, const std::vector<std::string>& addresses,
+                         std::int64_t /*timeout_s*/) const override {
     return {{"connect " + addresses.front()}};
   }
 };

@@ -52,7 +52,7 @@ TEST_F(NewType, IsCheckedPreparedAndExplained) {
       ElementsAre(HasSubstr("too dark")));
   EXPECT_THAT(cli::pending_preparation(config.pair, config.pools),
               Contains(Field(&cli::PreparationStep::command, ElementsAre("modprobe", "example"))));
-  EXPECT_THAT(cli::client_help(config.pools[1]).commands, ElementsAre("connect 192.0.2.10"));
+  EXPECT_THAT(cli::client_help(config.pools[1], 0).commands, ElementsAre("connect 192.0.2.10"));
 }
 
 TEST_F(NewType, ChangesALiveParameterWithoutARestart) {
