@@ -155,7 +155,8 @@ std::expected<void, ClientError> send_request(int socket, const PortsRequest& re
   packet.memory_bytes = whole_pages(request.memory_bytes);
   packet.staging_bytes = whole_pages(request.staging_bytes);
   packet.rights = (request.partner_reads ? kPartnerReads : 0U) | (request.partner_writes ? kPartnerWrites : 0U);
-  packet.flags = (request.direct != nullptr ? kPortsDirect : 0U) | (request.awaits_dispatch ? kPortsAwaitDispatch : 0U);
+  packet.flags = kPortsProtected | (request.direct != nullptr ? kPortsDirect : 0U) |
+                 (request.awaits_dispatch ? kPortsAwaitDispatch : 0U);
   std::vector<int> files;
   for (std::size_t port = 0; port < kept.size(); ++port) {
     if (!kept.at(port)) continue;

@@ -57,7 +57,8 @@ void DirectPath::follow_order(DirectPort& port) {
   if (order->exposure == 0) return;
   PortFabric* const fabric = fabric_for(*order);
   const PortId id(next_id_++);
-  if (fabric == nullptr || !fabric->add(id, {}, {.memory = {}, .local = {port.memory, port.control}}))
+  if (fabric == nullptr ||
+      !fabric->add(id, {}, {.memory = {}, .local = {port.memory, port.control}, .protection = order->protection}))
     return report(port, ConnectionNews::not_connected);
   port.sender.connect(*fabric, id, order->exposure, order->token);
 }

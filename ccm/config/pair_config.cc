@@ -107,6 +107,7 @@ void read_rail(ConfigObject& rail, RailConfig& config, const Duration& operation
     case FabricKind::iwarp:
       read_path(rail, config, operation_deadline);
       config.crc = rail.boolean("crc");
+      config.encrypt_ports = rail.boolean("encrypt_ports");
       read_early_boot(rail, config);
       break;
     case FabricKind::verbs:

@@ -34,6 +34,7 @@ struct RailConfig {
   std::uint8_t retry_count = 0;    // verbs: retries after the first try; 7 would be unlimited
   std::uint8_t traffic_class = 0;  // verbs: the DSCP and ECN byte; 0: the system's default
   bool crc = true;                 // iwarp: a CRC32C in every frame
+  bool encrypt_ports = true;       // iwarp: false counts only if the partner sets it too
   std::optional<EarlyBootConfig> early_boot;
 };
 

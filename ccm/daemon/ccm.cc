@@ -23,6 +23,12 @@ std::uint32_t us_of(Duration pace) {
   return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::microseconds>(pace).count());
 }
 
+RailOffer offer_of(const RailConfig& rail) {
+  if (rail.fabric == FabricKind::shm) return RailOffer::local;
+  if (rail.fabric == FabricKind::verbs) return RailOffer::challenge;
+  return rail.encrypt_ports ? RailOffer::encryption : RailOffer::waiver;
+}
+
 }  // namespace
 
 Ccm::Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vector<Network> networks,
@@ -39,6 +45,7 @@ Ccm::Ccm(const CcmIdentity& identity, std::span<Fabric* const> fabrics, std::vec
       networks_(std::move(networks)),
       grid_(clock.now(), config_.pace, config_.node.view() < config_.partner.view()) {
   ports_.set_clients(clients_);
+  for (std::size_t i = 0; i < config_.rails.size(); ++i) ports_.offer(RailId(i), offer_of(config_.rails[i]));
   clients_.on_reload_keys([this] { return reload_keys(); });
   HAPAIR_CHECK(fabrics.size() == config_.rails.size(), "every rail has its fabric");
   rails_.reserve(fabrics.size());

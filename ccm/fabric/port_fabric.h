@@ -40,6 +40,8 @@ struct PortExposure {
   int memory_fd = -1;
   // The memory that operations and receive buffers will use. A device registers it; other memory costs a copy.
   std::array<std::span<std::byte>, 2> local{};
+  // Of this end's inbound and outbound connection. Only iwarp can encrypt, and shm ignores it.
+  PortProtection protection = PortProtection::token;
 };
 
 struct PortEvent {
@@ -82,12 +84,12 @@ class PortFabric {
   // Listens on this rail's port service.
   virtual std::expected<void, std::string> open() = 0;
 
-  // Exposes the memory to connections that present `own_token`. A port has at most kMaxReceives receive buffers.
+  // Exposes the memory to connections that know `own_token`. A port has at most kMaxReceives receive buffers.
   virtual std::expected<void, std::string> add(PortId port, const PortToken& own_token,
                                                const PortExposure& exposure) = 0;
   virtual void remove(Instant now, PortId port) = 0;
 
-  // Connects to the partner's end of the port, and presents `partner_token`.
+  // Connects to the partner's end of the port, with `partner_token`.
   virtual void connect(Instant now, PortId port, const PortToken& partner_token) = 0;
   virtual void drop(Instant now, PortId port) = 0;
 

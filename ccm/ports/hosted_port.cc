@@ -33,7 +33,8 @@ std::expected<void, std::string> HostedPort::expose(const Exposure& exposure, st
                                           {.memory = memory_.memory(),
                                            .partner_reads = (rights_ & kPartnerReads) != 0,
                                            .partner_writes = (rights_ & kPartnerWrites) != 0,
-                                           .memory_fd = memory_.memory_fd().get()});
+                                           .memory_fd = memory_.memory_fd().get(),
+                                           .protection = exposure.protection});
   if (!added) return added;
   open_ = exposure;
   grants_.opened(number);
@@ -103,7 +104,8 @@ std::expected<void, std::string> HostedPort::connect(Instant now, PortFabric& fa
     return {};
   }
   sender_.drop(now);
-  const auto added = fabric.add(id, own_token, {.memory = {}, .local = {memory_.memory(), memory_.control()}});
+  const auto added = fabric.add(
+      id, own_token, {.memory = {}, .local = {memory_.memory(), memory_.control()}, .protection = order.protection});
   if (added) sender_.connect(fabric, id, order.exposure, order.token);
   return added;
 }

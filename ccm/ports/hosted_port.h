@@ -41,6 +41,7 @@ class HostedPort {
     PortFabric* fabric = nullptr;
     PortId id;
     std::uint64_t partner_life = 0;
+    PortProtection protection = PortProtection::token;
   };
 
   HostedPort(PortRef ref, std::uint64_t life, std::uint8_t rights, PortMemory memory, PortMode mode = {});

@@ -167,7 +167,7 @@ void PortHost::close_all(Instant now) {
 
 void PortHost::expose(const PortCommand& command, HostedPort& port) {
   PortFabric& fabric = *fabrics_.at(command.rail.value());
-  const HostedPort::Exposure exposure{&fabric, new_id(port), command.standing.partner_life};
+  const HostedPort::Exposure exposure{&fabric, new_id(port), command.standing.partner_life, command.protection};
   if (const auto done = port.expose(exposure, command.exposure, command.token); !done) {
     tell(PortNews::Kind::not_exposed, port, command.exposure, done.error());
   }
@@ -186,8 +186,11 @@ void PortHost::connect(Instant now, const PortCommand& command, HostedPort& port
   PortFabric& fabric = *fabrics_.at(command.rail.value());
   PortToken own_token{};
   random_->fill(std::as_writable_bytes(std::span(own_token)));
-  const ConnectionOrder order{
-      .exposure = command.exposure, .rail = command.rail.value(), .token = command.token, .route = fabric.route()};
+  const ConnectionOrder order{.exposure = command.exposure,
+                              .rail = static_cast<std::uint32_t>(command.rail.value()),
+                              .protection = command.protection,
+                              .token = command.token,
+                              .route = fabric.route()};
   if (const auto begun = port.connect(now, fabric, new_id(port), own_token, order); !begun)
     tell(PortNews::Kind::not_connected, port, command.exposure, begun.error());
 }

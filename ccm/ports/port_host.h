@@ -37,6 +37,7 @@ struct PortCommand {
   RailId rail;
   std::uint32_t exposure = 0;
   PortToken token{};
+  PortProtection protection = PortProtection::token;
   PortStanding standing;
 };
 

@@ -267,17 +267,19 @@ void ClientRegistry::request_ports(Connection& connection, const ClientPacket& p
   }
   const Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
   PortLimits limits;
-  const ClientRefusal refusal = ports_->request({.slot = static_cast<std::uint8_t>(connection.slot),
-                                                 .name = slot.name,
-                                                 .life = slot.life,
-                                                 .ports = packet.ports,
-                                                 .rights = packet.rights,
-                                                 .memory_bytes = packet.memory_bytes,
-                                                 .staging_bytes = packet.staging_bytes,
-                                                 .mode = {.direct = (packet.flags & kPortsDirect) != 0,
-                                                          .awaits_dispatch = (packet.flags & kPortsAwaitDispatch) != 0},
-                                                 .files = files},
-                                                limits);
+  // An older library would send the token in the clear, so its ports go through ccmd.
+  const bool direct = (packet.flags & kPortsDirect) != 0 && (packet.flags & kPortsProtected) != 0;
+  const ClientRefusal refusal =
+      ports_->request({.slot = static_cast<std::uint8_t>(connection.slot),
+                       .name = slot.name,
+                       .life = slot.life,
+                       .ports = packet.ports,
+                       .rights = packet.rights,
+                       .memory_bytes = packet.memory_bytes,
+                       .staging_bytes = packet.staging_bytes,
+                       .mode = {.direct = direct, .awaits_dispatch = (packet.flags & kPortsAwaitDispatch) != 0},
+                       .files = files},
+                      limits);
   if (refusal == ClientRefusal::none) {
     for (Fd& file : received.fds) (void)file.release();
     return;

@@ -158,10 +158,11 @@ PortCommand PortBroker::command_of(const SessionCommand& command, std::span<cons
   out.rail = command.rail;
   out.exposure = command.exposure;
   out.standing = command.standing;
+  out.protection = session_.protection(command.rail);
   const auto token_by = [&](const NodeName& exposer) {
     const auto& session = rails[command.rail.value()].handshake().session();
     HAPAIR_CHECK(session.has_value(), "ports go over rails that are in a session");
-    return port_token(*session, exposer, name_in(held.name), command.port.index, command.exposure);
+    return port_token(*session, exposer, name_in(held.name), command.port.index, command.exposure, out.protection);
   };
   switch (command.kind) {
     case SessionCommand::Kind::expose:
@@ -209,7 +210,8 @@ void PortBroker::log(const SessionCommand& command, std::span<const Rail> rails)
     case PortStanding::State::ready:
       return journal_->say(5, what + " is ready, with access to " + std::to_string(command.standing.partner_memory) +
                                   " bytes on " + partner_.text() + " over rail " +
-                                  rails[command.standing.rail.value()].name().text());
+                                  rails[command.standing.rail.value()].name().text() +
+                                  "; protection: " + std::string(text_of(session_.protection(command.port))));
     case PortStanding::State::connecting:
       if (!was_ready) return;
       return journal_->say(4, what + " lost its connection to " + partner_.text() +
@@ -257,6 +259,7 @@ void PortBroker::show(CcmSelfLayout& self) const {
       out.state = static_cast<std::uint8_t>(standing.state);
       out.rail = static_cast<std::uint8_t>(standing.rail.value());
       out.rights = held.wants.rights;
+      out.protection = std::to_underlying(session_.protection(PortRef{slot, index}));
       out.memory_bytes = held.wants.memory_bytes;
       out.operations = traffic.operations;
       out.failed = traffic.failed;

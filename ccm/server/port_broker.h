@@ -26,6 +26,7 @@ class PortBroker final : public PortRequests {
   PortBroker(const NodeName& node, const NodeName& partner, Incarnation own, std::uint64_t most_bytes,
              PortCarrier& carrier, Journal& journal = daemon_journal());
   void set_clients(PortClients& clients) { clients_ = &clients; }
+  void offer(RailId rail, RailOffer offer) { session_.offer(rail, offer); }
 
   ClientRefusal request(const PortRequest& request, PortLimits& limits) override;
   void ended(std::uint8_t slot) override;

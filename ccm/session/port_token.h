@@ -11,8 +11,9 @@
 
 namespace hapair::ccm {
 
-// `exposer` owns the memory. `session` is the key of the rail that exposes the port.
+// `exposer` owns the memory. `session` is the key of the rail that exposes the port. Each protection has its
+// own token, so one that is sent in the clear is of no use for another.
 PortToken port_token(const Key& session, const NodeName& exposer, std::string_view client, std::uint8_t index,
-                     std::uint32_t exposure);
+                     std::uint32_t exposure, PortProtection protection);
 
 }  // namespace hapair::ccm

@@ -29,11 +29,17 @@ std::uint8_t bit_of(RailId rail) { return static_cast<std::uint8_t>(1U << rail.v
 Session::Session(std::string_view software, Incarnation own) : last_exposure_(static_cast<std::uint32_t>(own.value())) {
   block_.protocol_min = kSessionProtocolMin;
   block_.protocol_max = kSessionProtocolMax;
-  block_.capabilities = kCapabilityPoison | kCapabilityPoisonReset;
+  block_.capabilities = kCapabilityPoison | kCapabilityPoisonReset | kCapabilityPortChallenge;
   put_name(block_.software, software);
 }
 
 // ---- inputs ----
+
+void Session::offer(RailId rail, RailOffer offer) {
+  if (offer == RailOffer::encryption || offer == RailOffer::waiver) block_.encrypts |= bit_of(rail);
+  if (offer == RailOffer::waiver) block_.waives |= bit_of(rail);
+  if (offer == RailOffer::local) local_rails_ |= bit_of(rail);
+}
 
 void Session::client_wants(std::uint8_t slot, std::string_view name, std::uint64_t life, const PortWants& wants) {
   HAPAIR_CHECK(wants.ports <= kMaxClientPorts, "the limits are checked where a client asks");
@@ -119,6 +125,20 @@ void Session::forgive(Instant now, Port& port) {
 
 // ---- decisions ----
 
+PortProtection Session::protection(RailId rail) const {
+  if ((local_rails_ & bit_of(rail)) != 0) return PortProtection::local;
+  if ((partner_.capabilities & kCapabilityPortChallenge) == 0) return PortProtection::token;
+  const bool possible = (block_.encrypts & partner_.encrypts & bit_of(rail)) != 0;
+  const bool waived = (block_.waives & partner_.waives & bit_of(rail)) != 0;
+  return possible && !waived ? PortProtection::encrypted : PortProtection::challenge;
+}
+
+PortProtection Session::protection(PortRef ref) const {
+  const Port& port = port_at(ref);
+  if (!port.exposure || !port.reach) return PortProtection::token;
+  return std::min(port.exposure->protection, port.reach->protection);
+}
+
 Session::Counterpart Session::counterpart(PortRef ref) const {
   if (state_ != SessionState::established) return {};
   const Client& client = clients_.at(ref.slot);
@@ -199,7 +219,8 @@ void Session::advance_exposure(Instant now, PortRef ref, const Counterpart& othe
   }
   if (!rail) return;
   if (++last_exposure_ == 0) ++last_exposure_;
-  port.exposure = Exposure{last_exposure_, *rail, rail_sessions_.at(rail->value()), partner_incarnation_, other.life};
+  port.exposure = Exposure{last_exposure_,       *rail,      rail_sessions_.at(rail->value()),
+                           partner_incarnation_, other.life, protection(*rail)};
   PortStanding standing;
   standing.partner_life = other.life;
   out.push({.kind = Kind::expose, .port = ref, .rail = *rail, .exposure = last_exposure_, .standing = standing});
@@ -233,7 +254,8 @@ void Session::advance_reach(Instant now, PortRef ref, const Counterpart& other, 
   Failures& failures = port.failures;
   if (failures.exposure == other.port->exposure && now < failures.again) return wake_at(now, failures.again);
   if (failures.rail != rail) failures.count = 0;
-  port.reach = Reach{other.port->exposure, rail, session, partner_incarnation_, other.life, false, std::nullopt};
+  port.reach = Reach{other.port->exposure, rail,  session,      partner_incarnation_,
+                     other.life,           false, std::nullopt, protection(rail)};
   out.push({.kind = Kind::connect, .port = ref, .rail = rail, .exposure = other.port->exposure, .standing = {}});
 }
 

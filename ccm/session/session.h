@@ -30,6 +30,7 @@
 #include "ccm/base/fixed_list.h"
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
+#include "ccm/wire/connect_data.h"
 #include "ccm/wire/names.h"
 #include "ccm/wire/observation.h"
 #include "ccm/wire/port_channel.h"
@@ -50,6 +51,14 @@ struct PortWants {
   std::uint8_t rights = 0;  // kPartnerReads, kPartnerWrites
   std::uint64_t memory_bytes = 0;
   bool operator==(const PortWants&) const = default;
+};
+
+// What this node offers for the ports on one rail.
+enum class RailOffer : std::uint8_t {
+  challenge,  // the fabric cannot encrypt
+  encryption,
+  waiver,  // no encryption if the partner waives it too
+  local,   // shared memory
 };
 
 // The state of a port, as its client sees it.
@@ -87,6 +96,9 @@ class Session {
   // Exposure numbers start at a value derived from `own`, so that traffic for an earlier incarnation does not match.
   Session(std::string_view software, Incarnation own);
 
+  // Call it before block() is first published. The default is RailOffer::challenge.
+  void offer(RailId rail, RailOffer offer);
+
   // A local client requests ports, or ends. `life` is a random ID of its registration. A request for 0 ports withdraws
   // the earlier request. Both calls reset the slot's ports to `waiting`, so the caller must first close their memory
   // and connections. The caller also checks kMaxClientPorts and kMaxPorts.
@@ -115,6 +127,11 @@ class Session {
   [[nodiscard]] SessionState state() const { return state_; }
   [[nodiscard]] std::uint16_t protocol() const { return protocol_; }
   [[nodiscard]] const SessionBlockLayout& partner_block() const { return partner_; }
+  // Both nodes compute this from the two authenticated blocks, so nothing on the rail can lower it. It changes only
+  // with the partner's incarnation, which ends every exposure and connection.
+  [[nodiscard]] PortProtection protection(RailId rail) const;
+  // The weaker protection of a ready port's two connections.
+  [[nodiscard]] PortProtection protection(PortRef port) const;
   // The client's name is an input to its ports' access tokens.
   [[nodiscard]] std::string_view client_name(std::uint8_t slot) const { return name_in(clients_.at(slot).name); }
   [[nodiscard]] const PortStanding& standing(PortRef port) const { return port_at(port).told; }
@@ -131,6 +148,7 @@ class Session {
     std::uint64_t rail_session = 0;
     std::uint64_t partner_incarnation = 0;
     std::uint64_t partner_life = 0;
+    PortProtection protection = PortProtection::token;
   };
   // This node's connection to an exposure of the partner.
   struct Reach {
@@ -141,6 +159,7 @@ class Session {
     std::uint64_t partner_life = 0;
     bool up = false;
     std::optional<Instant> stands_since;
+    PortProtection protection = PortProtection::token;
   };
   // A port's recent consecutive connection failures.
   struct Failures {
@@ -181,6 +200,7 @@ class Session {
   std::array<Client, kMaxClients> clients_;
   std::array<std::array<Port, kMaxClientPorts>, kMaxClients> ports_;
   std::array<std::uint64_t, kMaxRails> rail_sessions_{};  // 0: not connected
+  std::uint8_t local_rails_ = 0;
   SessionState state_ = SessionState::none;
   std::uint16_t protocol_ = 0;
   SessionBlockLayout partner_{};

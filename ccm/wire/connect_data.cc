@@ -89,6 +89,20 @@ std::string_view text_of(ConnectDataError error) {
   return "malformed";
 }
 
+std::string_view text_of(PortProtection protection) {
+  switch (protection) {
+    case PortProtection::token:
+      return "token";
+    case PortProtection::challenge:
+      return "challenge";
+    case PortProtection::encrypted:
+      return "encrypted";
+    case PortProtection::local:
+      return "local";
+  }
+  return "unknown";
+}
+
 ConnectBytes encode(const ConnectRequest& request) {
   RequestLayout layout{};
   layout.magic = kRequestMagic;

@@ -20,8 +20,17 @@ namespace hapair::ccm {
 inline constexpr std::size_t kConnectDataBytes = 48;
 inline constexpr std::uint16_t kConnectVersion = 1;
 using ConnectBytes = std::array<std::byte, kConnectDataBytes>;
-// Admits a connection to a port. See ccm/session/port_token.h.
+// Admits a connection to a port. See ccm/session/port_token.h and ccm/fabric/port_gate.h.
 using PortToken = std::array<std::uint8_t, 32>;
+
+// How a port's connection is protected, weakest first.
+enum class PortProtection : std::uint8_t {
+  token = 0,      // the token is sent in the clear, as 0.5.0 does
+  challenge = 1,  // both ends prove that they know the token; the data is not protected
+  encrypted = 2,  // likewise, and every frame is encrypted and authenticated
+  local = 3,      // shared memory: nothing crosses a network
+};
+std::string_view text_of(PortProtection protection);
 
 enum class ConnectService : std::uint8_t {
   early_channel = 1,

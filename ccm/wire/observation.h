@@ -133,7 +133,8 @@ struct PortSelfLayout {
   std::uint8_t state;  // PortStanding::State
   std::uint8_t rail;   // if ready: the rail of the outbound connection
   std::uint8_t rights;
-  std::uint32_t zero;
+  std::uint8_t protection;  // if ready: the weaker PortProtection of its two connections
+  std::array<std::uint8_t, 3> zero;
   std::uint64_t memory_bytes;
   std::uint64_t operations;
   std::uint64_t failed;
@@ -328,6 +329,7 @@ struct ClientPacket {
 };
 inline constexpr std::uint32_t kPortsDirect = 1;
 inline constexpr std::uint32_t kPortsAwaitDispatch = 2;
+inline constexpr std::uint32_t kPortsProtected = 4;   // since 0.6.0: the client obeys ConnectionOrder::protection
 inline constexpr std::uint32_t kWelcomeExtended = 1;  // since 0.5.0: `watch`, and flags and descriptors in `ports`
 static_assert(sizeof(ClientPacket) == 96);
 

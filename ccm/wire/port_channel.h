@@ -122,10 +122,13 @@ static_assert(sizeof(RailRoute) == 152);
 struct ConnectionOrder {
   std::uint32_t serial = 0;
   std::uint32_t exposure = 0;  // the partner's; 0: no connection
-  std::uint64_t rail = 0;
+  std::uint32_t rail = 0;
+  PortProtection protection = PortProtection::token;  // a ccmd before 0.6.0 leaves it zero
+  std::array<std::uint8_t, 3> zero{};
   PortToken token{};
   RailRoute route;
 };
+static_assert(offsetof(ConnectionOrder, token) == 16);
 
 // The operations that one end has posted.
 struct SenderTraffic {

@@ -2,7 +2,7 @@
 // state, so no update can be lost. The block is valid only on a page with the session's MAC.
 //
 //   offset in the page
-//   1840  protocol_min, protocol_max, rails, port_count, capabilities, software   64 bytes
+//   1840  protocol_min, protocol_max, rails, port_count, encrypts, waives, capabilities, software   64 bytes
 //   1904  16 ports of 24 bytes: client, size, rail, exposure and connection
 //
 // The clients are in the page's client slots. A port pairs with the partner's port of the same client name and index.
@@ -19,6 +19,8 @@ inline constexpr std::uint16_t kSessionProtocolMin = 1;
 inline constexpr std::uint16_t kSessionProtocolMax = 1;
 inline constexpr std::size_t kMaxPorts = 16;  // per node
 inline constexpr std::size_t kMaxClientPorts = 4;
+
+inline constexpr std::uint64_t kCapabilityPortChallenge = 4;  // since 0.6.0, as are `encrypts` and `waives`
 
 // What the partner may do with a port's memory.
 inline constexpr std::uint8_t kPartnerReads = 1;
@@ -47,8 +49,9 @@ struct SessionBlockLayout {
   std::uint16_t protocol_max;
   std::uint8_t rails;  // bit i: rail i is connected, as this node sees it
   std::uint8_t port_count;
-  std::uint16_t zero_a;
-  std::uint64_t capabilities;     // kCapability... (poison.h); unknown bits are ignored
+  std::uint8_t encrypts;          // bit i: this node can encrypt ports on rail i
+  std::uint8_t waives;            // bit i: it is configured not to; that counts only if both nodes are
+  std::uint64_t capabilities;     // kCapability... (here and in poison.h); unknown bits are ignored
   std::array<char, 24> software;  // the version, for display
   std::uint64_t serial;           // rises with every change, to order pages read over different rails
   std::array<std::uint8_t, 16> zero_b;
@@ -56,6 +59,7 @@ struct SessionBlockLayout {
   bool operator==(const SessionBlockLayout&) const = default;
 };
 static_assert(sizeof(SessionBlockLayout) == 64 + kMaxPorts * sizeof(SessionPortLayout));
+static_assert(offsetof(SessionBlockLayout, encrypts) == 6);
 static_assert(offsetof(SessionBlockLayout, capabilities) == 8);
 static_assert(offsetof(SessionBlockLayout, software) == 16);
 static_assert(offsetof(SessionBlockLayout, serial) == 40);

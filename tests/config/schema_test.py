@@ -33,7 +33,8 @@ WHOLE = """{
     "rails": [
       {"name": "r0", "fabric": "shm", "dir": "/dev/shm/x"},
       {"name": "r1", "fabric": "iwarp", "address": "10.1.0.1", "partner_address": "10.1.0.2", "service_port": 7480, "retry_timeout_ms": 50,
-       "crc": true, "early_boot": {"interface": "name:e1", "prefix_length": 24, "modules": ["virtio_net"],
+       "crc": true, "encrypt_ports": true,
+       "early_boot": {"interface": "name:e1", "prefix_length": 24, "modules": ["virtio_net"],
                                    "name": "e1", "mtu": 9000, "vlan": 100, "child_name": "rail"}},
       {"name": "r2", "fabric": "verbs", "address": "10.2.0.1", "partner_address": "10.2.0.2", "service_port": 7480, "retry_timeout_ms": 50,
        "ack_timeout_exponent": 10, "retry_count": 3, "traffic_class": 0,

@@ -8,6 +8,7 @@ hapair_test(demo_parts_test
   LINKS hapair_ccm_base)
 # Host tests run before the unit tests are built, so every program that they need is built here.
 hapair_program(port_history SOURCES port_history.cc LINKS hapair_ports)
+hapair_program(port_records SOURCES port_records.cc LINKS hapair_ports)
 hapair_program(print_exports SOURCES print_exports.cc LINKS hapair_agent_files)
 
 # The three cases of `tests/host/run split` that need no node to be ended, with short leases.
@@ -78,6 +79,7 @@ hapair_host_test(host.container container_test.py)
 hapair_host_test(host.ports ports_test.py)
 hapair_host_test(host.c-library c_library_test.py)
 hapair_host_test(host.port-faults port_faults_test.py)
+hapair_host_test(host.port-protection port_protection_test.py Protection)
 hapair_host_test(host.consumers consumers_test.py)
 hapair_host_test(host.endurance endurance_test.py)
 

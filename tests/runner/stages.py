@@ -125,6 +125,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("upgrade", Tier.RELEASE, "mixed pairs and a rolling upgrade from the last release",
               [["/usr/bin/python3", "-B", "tests/system/mixed_releases_test.py", "build/dev"],
                ["/usr/bin/python3", "-B", "tests/host/upgrade_test.py", "build/dev", "LastRelease", "TooOldRelease"],
+               ["/usr/bin/python3", "-B", "tests/host/port_protection_test.py", "build/dev", "LastRelease"],
                ["/usr/bin/python3", "-B", "tests/host/unfinished_upgrade_test.py", "build/dev"]],
               packages=("tests", "demo"), root=True),
         Stage("debian-13", Tier.FULL, "build, unit tests and a takeover in a Debian 13 chroot",

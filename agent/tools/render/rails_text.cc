@@ -62,10 +62,17 @@ std::string_view state_of(const ccm::PortSelfLayout& port) {
   return ccm::text_of(static_cast<ccm::PortStandingState>(port.state));
 }
 
+bool is_ready(const ccm::PortSelfLayout& port) {
+  return port.state == static_cast<std::uint8_t>(ccm::PortStandingState::ready);
+}
+
+std::string protection_of(const ccm::PortSelfLayout& port) {
+  return is_ready(port) ? std::string(ccm::text_of(static_cast<ccm::PortProtection>(port.protection))) : "";
+}
+
 // The rail of a ready port; otherwise empty.
 std::string rail_of(const ccm::CcmSelfLayout& self, const ccm::PortSelfLayout& port) {
-  const bool ready = port.state == static_cast<std::uint8_t>(ccm::PortStandingState::ready);
-  if (!ready || port.rail >= self.rail_count || port.rail >= self.rails.size()) return {};
+  if (!is_ready(port) || port.rail >= self.rail_count || port.rail >= self.rails.size()) return {};
   return std::string(ccm::name_in(self.rails.at(port.rail).name));
 }
 
@@ -126,13 +133,14 @@ std::string networks_text(const ccm::CcmSelfLayout& self, Instant now, const Sty
 
 std::string ports_text(const ccm::CcmSelfLayout& self, const Style& style) {
   if (ports_of(self).empty()) return {};
-  std::vector<std::array<std::string, 8>> rows{
-      {"PORT", "STATE", "RAIL", "MEMORY", "DONE", "FAILED", "BYTES", "MESSAGES"}};
+  std::vector<std::array<std::string, 9>> rows{
+      {"PORT", "STATE", "RAIL", "MEMORY", "DONE", "FAILED", "BYTES", "MESSAGES", "PROTECTION"}};
   for (const ccm::PortSelfLayout& port : ports_of(self)) {
     const std::string rail = rail_of(self, port);
     rows.push_back({fmt::format("{}:{}", ccm::name_in(port.client), port.index), std::string(state_of(port)),
                     rail.empty() ? "-" : rail, std::to_string(port.memory_bytes), std::to_string(port.operations),
-                    std::to_string(port.failed), std::to_string(port.bytes), std::to_string(port.messages)});
+                    std::to_string(port.failed), std::to_string(port.bytes), std::to_string(port.messages),
+                    is_ready(port) ? protection_of(port) : "-"});
   }
   return "\n" + table(rows, 1, "ready", style);
 }
@@ -219,6 +227,7 @@ void describe(const ccm::CcmSelfLayout& self, const ccm::PortSelfLayout& port, r
   out.set_refused(port.refused);
   out.set_bytes(port.bytes);
   out.set_messages(port.messages);
+  out.set_protection(protection_of(port));
 }
 
 void describe(const ccm::WatchdogSelfLayout& watchdog, rails_report::Watchdog& out) {

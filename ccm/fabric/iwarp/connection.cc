@@ -53,9 +53,8 @@ void Connection::take(Fd socket, bool crc, Duration user_timeout, Instant now) {
   phase_ = Phase::awaiting_request;
 }
 
-void Connection::accept(const ConnectAnswer& answer, std::span<const Region> regions) {
+void Connection::accept(std::span<const std::byte> private_data, std::span<const Region> regions) {
   HAPAIR_CHECK(phase_ == Phase::requested, "a request is answered once");
-  const ConnectBytes data = encode(answer);
   MpaFrame frame;
   frame.reply = true;
   frame.crc = crc_ || peer_.crc;
@@ -65,19 +64,20 @@ void Connection::accept(const ConnectAnswer& answer, std::span<const Region> reg
   frame.ird = kReads;
   frame.ord = kReads;
   frame.peer_to_peer = frame.rtr_write = peer_.peer_to_peer && peer_.rtr_write;
-  frame.private_data = data;
+  frame.private_data = private_data;
   queue(frame);
   phase_ = Phase::up;
   begin_stream(frame.crc, peer_, regions);
   flush();
 }
 
-void Connection::reject() {
+void Connection::reject(std::span<const std::byte> private_data) {
   HAPAIR_CHECK(phase_ == Phase::requested, "a request is answered once");
   MpaFrame frame;
   frame.reply = frame.rejected = true;
   frame.revision = peer_.revision;
   frame.enhanced = peer_.enhanced;
+  frame.private_data = private_data;
   queue(frame);
   (void)send_negotiation();
   // Close without a reset, so that the peer can read the rejection.
@@ -90,6 +90,7 @@ void Connection::begin_stream(bool crc, const MpaFrame& peer, std::span<const Re
   StreamTerms terms;
   terms.crc = crc;
   terms.borrows = borrows_;
+  terms.seal = seal_;
   terms.regions = regions;
   terms.reads_in = Stream::kMaxReads;
   terms.ready_to_receive = !peer.reply && peer.peer_to_peer && peer.rtr_write;
@@ -110,6 +111,8 @@ void Connection::close() {
   watched_ = 0;
   moved_ = 0;
   came_ = {};
+  seal_ = nullptr;
+  reply_ = {};
   wakes_from_ = 1;
   blocked_ = malformed_ = other_version_ = false;
   error_ = FabricError::none;
@@ -202,6 +205,7 @@ void Connection::read_negotiation() {
 
 void Connection::take_reply(const ParsedMpa& parsed) {
   const MpaFrame& frame = parsed.frame;
+  reply_ = frame.private_data;
   if (frame.rejected) return end(FabricError::refused);
   if (frame.markers) return end_malformed();
   const auto answer = parse_connect_answer(frame.private_data);

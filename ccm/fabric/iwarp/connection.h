@@ -38,8 +38,11 @@ class Connection {
             Duration user_timeout, Instant now);
   // Takes over an accepted socket, as the responder.
   void take(Fd socket, bool crc, Duration user_timeout, Instant now);
-  void accept(const ConnectAnswer& answer, std::span<const Region> regions);
-  void reject();
+  void accept(const ConnectAnswer& answer, std::span<const Region> regions) { accept(encode(answer), regions); }
+  void accept(std::span<const std::byte> private_data, std::span<const Region> regions);
+  void reject(std::span<const std::byte> private_data = {});
+  // See StreamTerms::seal. Call it after dial() or before accept(); it applies to that connection.
+  void seal_with(FrameSeal* seal) { seal_ = seal; }
 
   // See StreamTerms::borrows. It applies from the next connection on.
   void send_without_copy() { borrows_ = true; }
@@ -61,6 +64,8 @@ class Connection {
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] const ConnectRequest& request() const { return request_; }
   [[nodiscard]] const ConnectAnswer& answer() const { return answer_; }
+  // The private data of the peer's answer or rejection.
+  [[nodiscard]] std::span<const std::byte> reply() const { return reply_; }
   [[nodiscard]] Stream& stream() { return stream_; }
   // Stream bytes sent and received on this connection.
   [[nodiscard]] std::uint64_t moved() const { return moved_; }
@@ -87,6 +92,7 @@ class Connection {
   Phase phase_ = Phase::idle;
   Fd socket_;
   Stream stream_;
+  FrameSeal* seal_ = nullptr;
   bool crc_ = true;
   bool borrows_ = false;
   bool blocked_ = false;  // the socket's send buffer is full
@@ -102,7 +108,8 @@ class Connection {
   std::uint64_t number_ = 0;   // the socket's identifier in epoll events
   ConnectRequest request_;
   ConnectAnswer answer_;
-  MpaFrame peer_;  // the other end's frame, without its private data
+  std::span<const std::byte> reply_;  // within in_
+  MpaFrame peer_;                     // the other end's frame, without its private data
   std::array<std::byte, kMaxMpaBytes> in_{};
   std::size_t in_bytes_ = 0;
   std::array<std::byte, kMaxMpaBytes> out_{};

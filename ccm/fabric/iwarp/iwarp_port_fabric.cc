@@ -79,7 +79,9 @@ std::expected<void, std::string> IwarpPortFabric::add(PortId port, const PortTok
   }
   const auto free = std::ranges::find_if(ports_, [](const auto& one) { return !one; });
   if (free == ports_.end()) return std::unexpected("all " + std::to_string(kMaxPorts) + " ports are in use");
-  *free = std::make_unique<PortEnd>(port, own_token, exposure, kFirstStag | (next_stag_ & kStagMask));
+  auto made = PortEnd::make(port, own_token, exposure, kFirstStag | (next_stag_ & kStagMask));
+  if (!made) return std::unexpected(made.error());
+  *free = std::move(*made);
   if (settings_.direct) (*free)->send_without_copy();
   next_stag_ += 2;
   return {};
@@ -166,17 +168,15 @@ void IwarpPortFabric::work_newcomer(Instant now, std::size_t place) {
 
 void IwarpPortFabric::let_in(std::size_t place) {
   Connection& newcomer = *newcomers_.at(place);
-  PortEnd* wanted = nullptr;
-  for (auto& port : ports_) {
-    if (port && newcomer.request().service == ConnectService::port && port->is_token(newcomer.request().token)) {
-      wanted = port.get();
-    }
-  }
-  if (wanted == nullptr) {
+  const auto [wanted, verdict] = find_admission(ports_, newcomer.request());
+  if (verdict == PortGate::Verdict::unknown) {
     ++counters_.refused_tokens;
     newcomer.reject();
-    newcomer.close();
-    return;
+    return newcomer.close();
+  }
+  if (verdict == PortGate::Verdict::challenge) {
+    newcomer.reject(wanted->gate().challenge(newcomer.request().token));
+    return newcomer.close();
   }
   if (!wanted->takes_partner()) return;  // retried at the next poll
   wanted->take_partner(newcomers_.at(place));

@@ -1,8 +1,8 @@
 // Ports over iWARP. They have a separate listener from the early channel, because another thread runs them. Errors are
 // as in iwarp_fabric.h; an unknown token gives `refused`.
 //
-// A connection with a port's token replaces the earlier one, because only the partner was given the token. The wire is
-// not encrypted, so an eavesdropper can use the token too.
+// A connection that passes a port's gate (port_gate.h) replaces the earlier one. With PortProtection::encrypted, its
+// frames are sealed (frame_seal.h).
 #pragma once
 
 #include <array>

@@ -15,7 +15,8 @@ constexpr std::uint64_t kPortAddress = 0;
 
 PortEnd::PortEnd(PortId id, const PortToken& token, const PortExposure& exposure, std::uint32_t first_stag)
     : book_(id),
-      token_(token),
+      gate_(token, exposure.protection),
+      caller_(exposure.protection),
       regions_{{{.stag = first_stag,
                  .base = kPortAddress,
                  .memory = exposure.memory,
@@ -25,13 +26,33 @@ PortEnd::PortEnd(PortId id, const PortToken& token, const PortExposure& exposure
       own_(std::make_unique<Connection>(kPortPayload)),
       partners_(std::make_unique<Connection>(kPortPayload)) {}
 
+std::expected<std::unique_ptr<PortEnd>, std::string> PortEnd::make(PortId id, const PortToken& token,
+                                                                   const PortExposure& exposure,
+                                                                   std::uint32_t first_stag) {
+  std::unique_ptr<PortEnd> end(new PortEnd(id, token, exposure, first_stag));
+  if (exposure.protection != PortProtection::encrypted) return end;
+  for (auto* seal : {&end->own_seal_, &end->partners_seal_}) {
+    auto made = FrameSeal::make();
+    if (!made) return std::unexpected(made.error());
+    *seal = std::move(*made);
+  }
+  return end;
+}
+
 // ---- own connection ----------------------------------------------------------------------------------------------
 
 void PortEnd::connect(Instant now, const PortToken& partner_token, const Way& way) {
   book_.begin();
+  caller_.begin(partner_token);
+  dial(now, way);
+}
+
+void PortEnd::dial(Instant now, const Way& way) {
+  if (own_seal_) own_seal_->end();
   progress_ = now;
   moved_ = 0;
-  if (own_->dial(way.local, way.partner, {ConnectService::port, partner_token}, way.crc, way.stall_timeout, now)) {
+  if (own_->dial(way.local, way.partner, caller_.request(), way.crc, way.stall_timeout, now)) {
+    own_->seal_with(own_seal_.get());
     own_->watch(way.epoll, way.number);
   } else {
     end_own(own_->error(), own_->error());
@@ -91,11 +112,17 @@ void PortEnd::flush(const Way& way) {
 void PortEnd::work_own(Instant now, const Way& way, bool link_up) {
   if (book_.none()) return;
   own_->work();
-  if (book_.attempting() && own_->phase() == Connection::Phase::up) {
-    book_.established(own_->answer().regions[0].length);
-  }
+  if (book_.attempting()) take_reply(now, way);
   own_->watch(way.epoll, way.number);
   collect(now, link_up);
+}
+
+void PortEnd::take_reply(Instant now, const Way& way) {
+  if (own_ended() && caller_.take_challenge(own_->reply())) return dial(now, way);
+  if (own_->phase() != Connection::Phase::up) return;
+  if (!caller_.trusts(own_->reply())) return end_own(FabricError::refused, FabricError::refused);
+  if (own_seal_) own_seal_->begin(*caller_.key(), FrameSeal::Role::initiator);
+  book_.established(own_->answer().regions[0].length);
 }
 
 void PortEnd::collect(Instant now, bool link_up) {
@@ -135,10 +162,13 @@ void PortEnd::take_partner(std::unique_ptr<Connection>& requested) {
   std::swap(partners_, requested);
   requested->close();
   const auto memory = static_cast<std::uint32_t>(regions_[0].memory.size());
-  partners_->accept({ConnectService::port,
-                     {{{kPortAddress, memory, regions_[0].stag},
-                       {kPortAddress, static_cast<std::uint32_t>(control_.size()), regions_[1].stag}}}},
-                    regions_);
+  const ConnectAnswer answer{ConnectService::port,
+                             {{{kPortAddress, memory, regions_[0].stag},
+                               {kPortAddress, static_cast<std::uint32_t>(control_.size()), regions_[1].stag}}}};
+  const std::optional<Key> key = gate_.admit(partners_->request().token);
+  if (partners_seal_) partners_seal_->begin(*key, FrameSeal::Role::responder);
+  partners_->seal_with(partners_seal_.get());
+  partners_->accept(PortAnswer(answer, key).bytes(), regions_);
   for (std::size_t i = 0; i < book_.receives(); ++i) {
     (void)partners_->stream().post_receive(book_.receive(i).id, book_.receive(i).into);
   }

@@ -1,17 +1,21 @@
 // The local end of one iWARP port. Its outbound connection reaches the partner's memory; the inbound one reaches the
-// exposed memory and fills the receive buffers. It allocates only in its constructor.
+// exposed memory and fills the receive buffers. It allocates only in make().
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 
 #include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 #include "ccm/fabric/iwarp/connection.h"
+#include "ccm/fabric/iwarp/frame_seal.h"
 #include "ccm/fabric/port_book.h"
+#include "ccm/fabric/port_gate.h"
 
 namespace hapair::ccm::iwarp {
 
@@ -20,10 +24,12 @@ inline constexpr std::size_t kPortPayload = std::size_t{60} * 1024;
 
 class PortEnd {
  public:
-  PortEnd(PortId id, const PortToken& token, const PortExposure& exposure, std::uint32_t first_stag);
+  static std::expected<std::unique_ptr<PortEnd>, std::string> make(PortId id, const PortToken& token,
+                                                                   const PortExposure& exposure,
+                                                                   std::uint32_t first_stag);
 
   [[nodiscard]] PortId id() const { return book_.id(); }
-  [[nodiscard]] bool is_token(const PortToken& shown) const { return !removed() && same_token(token_, shown); }
+  [[nodiscard]] const PortGate& gate() const { return gate_; }
 
   // The outbound connection. Its sockets are registered with `epoll` under `number`.
   struct Way {
@@ -51,7 +57,7 @@ class PortEnd {
   // The partner's connection.
   bool post_receive(OperationId id, std::span<std::byte> into);
   [[nodiscard]] bool takes_partner() const { return book_.takes_partner(); }
-  // Replaces and closes the previous inbound connection. The request has been read, but not answered.
+  // Replaces and closes the previous inbound connection. The request has passed gate(), but has no answer yet.
   void take_partner(std::unique_ptr<Connection>& requested);
   // Returns the Terminate code if the connection broke the protocol.
   std::optional<TerminateCode> work_partner(const Fd& epoll, std::uint64_t number, bool holds);
@@ -65,6 +71,9 @@ class PortEnd {
   std::optional<PortEvent> next_event() { return book_.next_event(); }
 
  private:
+  PortEnd(PortId id, const PortToken& token, const PortExposure& exposure, std::uint32_t first_stag);
+  void dial(Instant now, const Way& way);
+  void take_reply(Instant now, const Way& way);
   std::optional<TerminateCode> watch_partner(const Fd& epoll, std::uint64_t number);
   void collect(Instant now, bool link_up);
   [[nodiscard]] bool within(std::uint64_t offset, std::size_t bytes) const;
@@ -72,7 +81,10 @@ class PortEnd {
   [[nodiscard]] RemoteBuffer probe() const;
 
   PortBook book_;
-  PortToken token_;
+  PortGate gate_;
+  PortCaller caller_;
+  std::unique_ptr<FrameSeal> own_seal_;  // both are null unless the port is encrypted
+  std::unique_ptr<FrameSeal> partners_seal_;
   alignas(8) std::array<std::byte, 8> control_{};  // always readable, for the reads that confirm writes
   std::array<Region, 2> regions_;
   std::unique_ptr<Connection> own_;

@@ -8,6 +8,7 @@
 #include "ccm/base/crc32c.h"
 #include "ccm/base/uncached_copy.h"
 #include "ccm/fabric/iwarp/big_endian.h"
+#include "ccm/fabric/iwarp/frame_seal.h"
 #include "ccm/fabric/iwarp/mpa.h"
 
 namespace hapair::ccm::iwarp {
@@ -21,14 +22,23 @@ constexpr std::size_t kLeastBorrowedBytes = 8192;   // a copy of less is cheaper
 constexpr std::size_t kLeastUncachedBytes = 16384;  // of a write that is placed without the cache
 
 std::size_t output_capacity(std::size_t max_payload) {
-  return kOutputFrames * fpdu_shape(kUntaggedHeaderBytes + max_payload).bytes;
+  return kOutputFrames * sealed_frame_bytes(kUntaggedHeaderBytes + max_payload);
+}
+
+std::size_t header_bytes(const Segment& segment) { return segment.tagged ? kTaggedHeaderBytes : kUntaggedHeaderBytes; }
+
+// Writes a frame's length and DDP header, and returns them.
+std::span<std::byte> put_head(const Segment& segment, std::size_t payload_bytes, std::span<std::byte> frame) {
+  put_u16(frame, static_cast<std::uint16_t>(header_bytes(segment) + payload_bytes));
+  encode_header(segment, frame.subspan(kFpduLengthBytes));
+  return frame.first(kFpduLengthBytes + header_bytes(segment));
 }
 
 }  // namespace
 
 Stream::Stream(std::size_t max_payload)
     : max_payload_(max_payload),
-      in_capacity_(2 * fpdu_shape(kMaxUlpdu).bytes),
+      in_capacity_(2 * sealed_frame_bytes(kMaxUlpdu)),
       out_capacity_(output_capacity(max_payload)) {
   HAPAIR_CHECK(
       max_payload >= kReadRequestBytes && max_payload % 4 == 0 && max_payload + kUntaggedHeaderBytes <= kMaxUlpdu,
@@ -205,16 +215,14 @@ std::span<std::byte> Stream::output_space(std::size_t bytes) {
 
 // Appends one frame to the output. Returns false if there is no room.
 bool Stream::emit(Segment segment, std::span<const std::byte> payload) {
-  const std::size_t header = segment.tagged ? kTaggedHeaderBytes : kUntaggedHeaderBytes;
-  const FpduShape shape = fpdu_shape(header + payload.size());
+  if (terms_.seal != nullptr) return emit_sealed(segment, payload);
+  const FpduShape shape = fpdu_shape(header_bytes(segment) + payload.size());
   const bool borrows = terms_.borrows && segment.opcode == Opcode::write && payload.size() >= kLeastBorrowedBytes;
   // The limit keeps a payload in the processor's cache from its CRC until it is sent.
   if (borrows && (borrowed_.full() || borrowed_bytes_ >= out_capacity_)) return false;
   const std::span<std::byte> frame = output_space(shape.bytes - (borrows ? payload.size() : 0));
   if (frame.empty()) return false;
-  put_u16(frame, static_cast<std::uint16_t>(header + payload.size()));
-  encode_header(segment, frame.subspan(kFpduLengthBytes));
-  const std::span<std::byte> head = frame.first(kFpduLengthBytes + header);
+  const std::span<std::byte> head = put_head(segment, payload.size(), frame);
   const std::span<std::byte> padding = frame.last(shape.padding + kFpduCrcBytes).first(shape.padding);
   std::ranges::fill(padding, std::byte{0});
   std::uint32_t crc = 0;
@@ -227,6 +235,15 @@ bool Stream::emit(Segment segment, std::span<const std::byte> payload) {
     if (terms_.crc) crc = crc32c(frame.first(frame.size() - kFpduCrcBytes));
   }
   std::memcpy(frame.last(kFpduCrcBytes).data(), &crc, sizeof crc);  // little-endian, unlike the rest
+  out_last_ += frame.size();
+  return true;
+}
+
+// Encryption takes the place of the copy. If the seal fails, nothing more is sent, and the connection times out.
+bool Stream::emit_sealed(const Segment& segment, std::span<const std::byte> payload) {
+  const std::span<std::byte> frame = output_space(sealed_frame_bytes(header_bytes(segment) + payload.size()));
+  if (frame.empty() || !terms_.seal->seal(frame, put_head(segment, payload.size(), frame).size(), payload))
+    return false;
   out_last_ += frame.size();
   return true;
 }
@@ -291,29 +308,33 @@ bool Stream::received(std::size_t bytes) {
   HAPAIR_CHECK(bytes <= in_capacity_ - in_last_, "no more was received than there was room for");
   in_last_ += bytes;
   while (!ended_ && in_last_ - in_first_ >= kFpduLengthBytes) {
-    const std::span<const std::byte> rest(in_.get() + in_first_, in_last_ - in_first_);
+    const std::span<std::byte> rest(in_.get() + in_first_, in_last_ - in_first_);
     const std::size_t length = get_u16(rest);
-    const FpduShape shape = fpdu_shape(length);
+    const std::size_t frame_bytes = terms_.seal != nullptr ? sealed_frame_bytes(length) : fpdu_shape(length).bytes;
     // Fail now, because no further input could make this a valid segment.
     if (length < kTaggedHeaderBytes) {
       fail(terminate::kMpaLength);
       break;
     }
-    if (rest.size() < shape.bytes) break;
-    if (terms_.crc) {
-      std::uint32_t crc = 0;
-      std::memcpy(&crc, rest.data() + shape.bytes - kFpduCrcBytes, sizeof crc);
-      if (crc != crc32c(rest.first(shape.bytes - kFpduCrcBytes))) {
-        ++counters_.crc_errors;
-        fail(terminate::kMpaCrc);
-        break;
-      }
+    if (rest.size() < frame_bytes) break;
+    if (!verify(rest.first(frame_bytes))) {
+      ++counters_.crc_errors;
+      fail(terminate::kMpaCrc);
+      break;
     }
-    in_first_ += shape.bytes;
+    in_first_ += frame_bytes;
     if (!take_frame(rest.subspan(kFpduLengthBytes, length))) break;
   }
   if (!ended_) pump();
   return !ended_;
+}
+
+// A sealed frame is decrypted in the input buffer, which no consumer sees.
+bool Stream::verify(std::span<std::byte> frame) const {
+  if (terms_.seal != nullptr) return terms_.seal->open(frame);
+  std::uint32_t crc = 0;
+  std::memcpy(&crc, frame.last(kFpduCrcBytes).data(), sizeof crc);
+  return !terms_.crc || crc == crc32c(frame.first(frame.size() - kFpduCrcBytes));
 }
 
 bool Stream::take_frame(std::span<const std::byte> ulpdu) {

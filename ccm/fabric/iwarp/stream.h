@@ -6,7 +6,7 @@
 //     has been taken.
 //   - A read follows each write or send. A TCP acknowledgement does not prove placement, but a read response does (RFC
 //     5040, section 5.5).
-//   - Nothing is placed, not even zero bytes, before its CRC, STag, bounds and access rights are checked.
+//   - Nothing is placed, not even zero bytes, before its CRC or tag, STag, bounds and access rights are checked.
 //   - Bad input can at worst cause a Terminate and end this connection.
 #pragma once
 
@@ -24,6 +24,8 @@
 #include "ccm/fabric/iwarp/ddp.h"
 
 namespace hapair::ccm::iwarp {
+
+class FrameSeal;
 
 // Memory that the other end may touch.
 struct Region {
@@ -43,6 +45,8 @@ struct StreamTerms {
   bool ready_to_receive = false;    // the peer's first frame is a zero-length write with no target (RFC 6581, 9.2)
   // Large writes are sent from the posted buffer. If that changes before the completion, the peer sees a wrong CRC.
   bool borrows = false;
+  // If set, it seals every frame, and `crc` and `borrows` do not apply. It must outlive the connection.
+  FrameSeal* seal = nullptr;
 };
 
 enum class OperationError : std::uint8_t {
@@ -156,10 +160,12 @@ class Stream {
   bool emit_read(Operation& operation);
   [[nodiscard]] std::span<std::byte> output_space(std::size_t bytes);
   bool emit(Segment segment, std::span<const std::byte> payload);
+  bool emit_sealed(const Segment& segment, std::span<const std::byte> payload);
   void fail(const TerminateCode& code);
   void end(OperationError first);
   void complete_front(OperationError error);
 
+  bool verify(std::span<std::byte> frame) const;
   bool take_frame(std::span<const std::byte> ulpdu);
   bool take_write(const Segment& segment);
   bool take_read_request(const Segment& segment);

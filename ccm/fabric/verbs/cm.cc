@@ -58,8 +58,9 @@ bool next_event(rdma_event_channel& channel, CmEvent& event) {
   event.status = raw->status;
   event.bytes = 0;
   const rdma_conn_param& connection = raw->param.conn;
-  if ((raw->event == RDMA_CM_EVENT_CONNECT_REQUEST || raw->event == RDMA_CM_EVENT_ESTABLISHED) &&
-      connection.private_data != nullptr) {
+  const bool has_data = raw->event == RDMA_CM_EVENT_CONNECT_REQUEST || raw->event == RDMA_CM_EVENT_ESTABLISHED ||
+                        raw->event == RDMA_CM_EVENT_REJECTED;
+  if (has_data && connection.private_data != nullptr) {
     event.bytes = std::min<std::size_t>(connection.private_data_len, event.data.size());
     std::memcpy(event.data.data(), connection.private_data, event.bytes);
   }

@@ -22,20 +22,17 @@ constexpr std::uint8_t kRnrRetries = 6;      // 7 means unlimited retries
 }  // namespace
 
 PortEnd::PortEnd(PortId id, const PortToken& token, const PortExposure& exposure, LocalLink& interface, SlowCalls& slow)
-    : id_(id), token_(token), exposure_(exposure), interface_(&interface), slow_(&slow) {}
+    : id_(id),
+      gate_(token, exposure.protection),
+      exposure_(exposure),
+      interface_(&interface),
+      slow_(&slow),
+      caller_(exposure.protection) {}
 
 PortEnd::~PortEnd() {
   bury_own();
   bury_partners();
   if (memory_) slow_->release({.device = std::move(memory_)});
-}
-
-bool PortEnd::is_token(const PortToken& shown) const {
-  std::uint8_t differs = 0;
-  for (std::size_t i = 0; i < token_.size(); ++i) {
-    differs = static_cast<std::uint8_t>(differs | (token_.at(i) ^ shown.at(i)));
-  }
-  return differs == 0 && !removed_;
 }
 
 std::expected<void, std::string> PortEnd::attach(std::shared_ptr<PortDevice> device) {
@@ -81,8 +78,12 @@ void PortEnd::end_partners() {
 void PortEnd::connect(Instant now, const PortToken& partner_token, const Way& way) {
   HAPAIR_CHECK(link_ == Link::none && !removed_, "one attempt or connection of a port at a time");
   link_ = Link::attempt;
+  caller_.begin(partner_token);
+  resolve(now, way);
+}
+
+void PortEnd::resolve(Instant now, const Way& way) {
   progress_ = now;
-  partner_token_ = partner_token;
   if (way.channel == nullptr || !memory_ || !way.link_up)
     return end_own(FabricError::link_down, FabricError::link_down);
   auto id = begin_to_resolve(*way.channel, way.local, way.partner, way.retry_timeout * kConnectTimeout);
@@ -103,9 +104,14 @@ void PortEnd::take_own_event(Instant now, const CmEvent& event, const Way& way) 
     return;
   }
   if (event.type == RDMA_CM_EVENT_ROUTE_RESOLVED) return begin_connection(way);
+  if (event.type == RDMA_CM_EVENT_REJECTED && caller_.take_challenge(event.private_data())) {
+    bury_own();
+    return resolve(now, way);
+  }
   if (event.type == RDMA_CM_EVENT_ESTABLISHED) {
     const auto answer = parse_connect_answer(event.private_data());
-    if (!answer || answer->service != ConnectService::port) return end_own(FabricError::refused, FabricError::refused);
+    if (!answer || answer->service != ConnectService::port || !caller_.trusts(event.private_data()))
+      return end_own(FabricError::refused, FabricError::refused);
     answer_ = *answer;
     link_ = Link::up;
     progress_ = now;
@@ -125,7 +131,7 @@ void PortEnd::begin_connection(const Way& way) {
 }
 
 void PortEnd::send_request(const Way& way) {
-  const ConnectBytes request = encode(ConnectRequest{ConnectService::port, partner_token_});
+  const ConnectBytes request = encode(caller_.request());
   rdma_conn_param parameters{};
   parameters.private_data = request.data();
   parameters.private_data_len = request.size();
@@ -345,9 +351,10 @@ bool PortEnd::post_receive(OperationId id, std::span<std::byte> into) {
   return true;
 }
 
-bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested) {
+bool PortEnd::take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested, const PortToken& shown) {
   if (memory_) take_completions(now);  // collect the previous connection's last messages
   bury_partners();
+  answer_key_ = gate_.admit(shown);
   if (!memory_ || request->verbs != memory_->device().context()) {
     slow_->release({.id = std::move(request)});
     return false;
@@ -394,11 +401,11 @@ bool PortEnd::answer_when_bound() {
                                   : RemoteRegion{reinterpret_cast<std::uint64_t>(exposed->addr),
                                                  static_cast<std::uint32_t>(exposed->length), partners_key_};
   const RemoteRegion words{reinterpret_cast<std::uint64_t>(control.addr), sizeof(std::uint64_t), control.rkey};
-  const ConnectBytes answer = encode(ConnectAnswer{ConnectService::port, {{memory, words}}});
+  const PortAnswer answer({ConnectService::port, {{memory, words}}}, answer_key_);
   rdma_conn_param parameters{};
   if (partners_.pair) parameters.qp_num = partners_.pair->qp_num;
-  parameters.private_data = answer.data();
-  parameters.private_data_len = answer.size();
+  parameters.private_data = answer.bytes().data();
+  parameters.private_data_len = static_cast<std::uint8_t>(answer.bytes().size());
   parameters.responder_resources = partners_reads_.partners;
   parameters.initiator_depth = partners_reads_.own;
   parameters.retry_count = parameters.rnr_retry_count = kRnrRetries;

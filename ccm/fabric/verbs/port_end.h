@@ -16,6 +16,7 @@
 #include "ccm/base/time.h"
 #include "ccm/fabric/ip/local_link.h"
 #include "ccm/fabric/port_fabric.h"
+#include "ccm/fabric/port_gate.h"
 #include "ccm/fabric/verbs/cm.h"
 #include "ccm/fabric/verbs/handles.h"
 #include "ccm/fabric/verbs/pair.h"
@@ -33,8 +34,7 @@ class PortEnd {
   PortEnd& operator=(const PortEnd&) = delete;
 
   [[nodiscard]] PortId id() const { return id_; }
-  // Compares in constant time.
-  [[nodiscard]] bool is_token(const PortToken& shown) const;
+  [[nodiscard]] const PortGate& gate() const { return gate_; }
 
   // Call attach() when the RDMA device appears, and detach(), which ends both connections, when it disappears.
   std::expected<void, std::string> attach(std::shared_ptr<PortDevice> device);
@@ -65,8 +65,8 @@ class PortEnd {
   bool post_receive(OperationId id, std::span<std::byte> into);
   // False while too many events of earlier connections are unpolled. The request must then be rejected.
   [[nodiscard]] bool takes_partner() const { return partner_events_ + 2 <= kPartnerEvents; }
-  // Replaces the previous inbound connection. Returns false if the device fails.
-  bool take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested);
+  // Replaces the previous inbound connection. `shown` has passed gate(). Returns false if the device fails.
+  bool take_partner(Instant now, Handle<rdma_cm_id> request, ReadDepth requested, const PortToken& shown);
   [[nodiscard]] bool is_partners(const rdma_cm_id* id) const { return partners_.id && partners_.id.get() == id; }
   // Returns true if the connection ended because of a forbidden access.
   bool take_partner_event(Instant now, const CmEvent& event);
@@ -118,6 +118,7 @@ class PortEnd {
   void give_pieces();
   bool give_piece(Operation& operation);
   bool give(ibv_send_wr& work, const std::optional<ibv_sge>& piece, bool probe);
+  void resolve(Instant now, const Way& way);
   void begin_connection(const Way& way);
   void send_request(const Way& way);
   void take_own(Instant now, const ibv_wc& completion);
@@ -131,14 +132,14 @@ class PortEnd {
   void end_partners();
 
   PortId id_;
-  PortToken token_;
+  PortGate gate_;
   PortExposure exposure_;
   LocalLink* interface_;
   SlowCalls* slow_;
   std::shared_ptr<PortMemory> memory_;  // null while there is no RDMA device
 
   Handle<rdma_cm_id> own_;
-  PortToken partner_token_{};
+  PortCaller caller_;
   ConnectAnswer answer_;
   bool request_waits_ = false;
   std::uint32_t inline_bytes_ = 0;
@@ -154,6 +155,7 @@ class PortEnd {
   std::uint64_t partners_generation_ = 0;
   ReadDepth partners_reads_;
   std::uint32_t partners_key_ = 0;
+  std::optional<Key> answer_key_;
   bool to_bind_ = false;
   bool answered_ = false;
   bool partner_in_ = false;

@@ -152,6 +152,7 @@ PortEnd::Way VerbsPortFabric::way() {
 std::expected<void, std::string> VerbsPortFabric::add(PortId port, const PortToken& own_token,
                                                       const PortExposure& exposure) {
   HAPAIR_CHECK(find(port) == nullptr, "a port is added once");
+  if (exposure.protection == PortProtection::encrypted) return std::unexpected("verbs cannot encrypt a port");
   if (exposure.memory.size() > std::numeric_limits<std::uint32_t>::max()) {
     return std::unexpected("a port must expose less than 4 GiB over verbs; this one requests " +
                            std::to_string(exposure.memory.size()) + " bytes");
@@ -233,27 +234,26 @@ void VerbsPortFabric::take_cm_events(Instant now) {
 void VerbsPortFabric::take_request(Instant now, const CmEvent& event) {
   verbs::Handle<rdma_cm_id> id(event.id);
   const auto request = parse_connect_request(event.private_data());
-  PortEnd* wanted = nullptr;
   if (!verbs::comes_from(*id, *partner_)) {
     ++counters_.refused_unknown_peers;
   } else if (!request) {
     ++counters_.refused_malformed;
+  } else if (const auto [wanted, verdict] = find_admission(ports_, *request); verdict == PortGate::Verdict::unknown) {
+    ++counters_.refused_tokens;
+  } else if (verdict == PortGate::Verdict::challenge) {
+    return reject(std::move(id), wanted->gate().challenge(request->token));
+  } else if (!wanted->takes_partner()) {
+    ++counters_.refused_limit;
   } else {
-    for (auto& port : ports_) {
-      if (port && request->service == ConnectService::port && port->is_token(request->token)) wanted = port.get();
-    }
-    if (wanted == nullptr) ++counters_.refused_tokens;
-    if (wanted != nullptr && !wanted->takes_partner()) {
-      ++counters_.refused_limit;
-      wanted = nullptr;
-    }
-  }
-  if (wanted != nullptr) {
-    (void)wanted->take_partner(now, std::move(id), event.requested);
+    (void)wanted->take_partner(now, std::move(id), event.requested, request->token);
     return;
   }
-  (void)::rdma_reject(id.get(), nullptr, 0);
-  slow_.release({.id = std::move(id)});
+  reject(std::move(id));
+}
+
+void VerbsPortFabric::reject(verbs::Handle<rdma_cm_id> request, std::span<const std::byte> private_data) {
+  (void)::rdma_reject(request.get(), private_data.data(), static_cast<std::uint8_t>(private_data.size()));
+  slow_.release({.id = std::move(request)});
 }
 
 // All completion queues share one channel.

@@ -5,7 +5,8 @@
 //
 // Memory that was named in add() needs no copy. Other memory goes through registered buffers.
 //
-// A connection with a port's token replaces the earlier one, because only the partner was given the token.
+// A connection that passes a port's gate (port_gate.h) replaces the earlier one. The device places data without
+// software, so that is neither encrypted nor authenticated.
 //
 // Soft-iWARP reports a forbidden access as a lost connection, and does not check the right to read (Linux 6.1).
 #pragma once
@@ -35,7 +36,7 @@ class VerbsPortFabric final : public PortFabric {
 
   // Succeeds even without an RDMA device, and starts using the device when it appears.
   std::expected<void, std::string> open() override;
-  // Refuses more than kMaxPorts, memory of 4 GiB or more, and memory that the device cannot register.
+  // Refuses more than kMaxPorts, memory of 4 GiB or more, memory that the device cannot register, and encryption.
   std::expected<void, std::string> add(PortId port, const PortToken& own_token, const PortExposure& exposure) override;
   void remove(Instant now, PortId port) override;
   void connect(Instant now, PortId port, const PortToken& partner_token) override;
@@ -67,6 +68,7 @@ class VerbsPortFabric final : public PortFabric {
   void take_ready(Instant now);
   void take_cm_events(Instant now);
   void take_request(Instant now, const verbs::CmEvent& event);
+  void reject(verbs::Handle<rdma_cm_id> request, std::span<const std::byte> private_data = {});
   void check_times(Instant now);
 
   VerbsSettings settings_;

@@ -45,6 +45,7 @@ std::expected<void, std::string> RemotePorts::add(PortId port, const PortToken& 
   const PortOrder what{.command = PortCommand::add,
                        .reads = exposure.partner_reads,
                        .writes = exposure.partner_writes,
+                       .protection = exposure.protection,
                        .port = port.value(),
                        .bytes = exposure.memory.size(),
                        .token = own_token};

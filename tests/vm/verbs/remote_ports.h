@@ -36,6 +36,7 @@ struct PortOrder {
   PortCommand command = PortCommand::poll;
   bool reads = false;
   bool writes = false;
+  PortProtection protection = PortProtection::token;
   std::uint64_t port = 0;
   std::uint64_t operation = 0;
   std::uint64_t offset = 0;

@@ -46,6 +46,7 @@ class VerbsPortRig final : public PortRig {
             .counts_access = false,
             .guards_reads = false};
   }
+  [[nodiscard]] PortProtection protection() const override { return PortProtection::challenge; }
   PortFabric& own() override { return own_; }
   PortFabric& partner() override { return partner_; }
   void restart_partner() override { EXPECT_TRUE(partner_.restart()); }
@@ -69,11 +70,18 @@ class VerbsPorts : public PortFabricContract {
  protected:
   VerbsPortFabric& own() { return static_cast<VerbsPortFabric&>(rig_->own()); }
   void expect_connected_with(std::span<std::byte> own_memory, std::span<std::byte> local = {}) {
-    ASSERT_TRUE(rig_->partner().add(kPort, token(1), {memory_.bytes(), true, true}));
-    ASSERT_TRUE(own().add(kPort, token(2), {.memory = own_memory, .local = {local}}));
+    ASSERT_TRUE(add(rig_->partner(), kPort, token(1), {memory_.bytes(), true, true}));
+    ASSERT_TRUE(add(own(), kPort, token(2), {.memory = own_memory, .local = {local}}));
     expect_connected();
   }
 };
+
+TEST_P(VerbsPorts, ConnectsWithAPlainTokenAndRefusesEncryption) {
+  ASSERT_TRUE(rig_->partner().add(kPort, token(1), memory_.exposure()));
+  EXPECT_FALSE(own().add(kPort, token(2), {.memory = {}, .protection = PortProtection::encrypted}));
+  ASSERT_TRUE(own().add(kPort, token(2), {}));
+  expect_connected();
+}
 
 TEST_P(VerbsPorts, CarriesWhatLiesInsideAndAcrossTheEdgesOfMemoryThatItWasToldOf) {
   std::vector<std::byte> room(kBytes);

@@ -56,7 +56,11 @@ class Partner {
         return fabric_->open() && fabric_->trouble().empty();
       case PortCommand::add: {
         auto memory = std::make_unique<Memory>(Memory{payload, payload});
-        const bool added = fabric_->add(port, what.token, {memory->bytes, what.reads, what.writes}).has_value();
+        const PortExposure exposure{.memory = memory->bytes,
+                                    .partner_reads = what.reads,
+                                    .partner_writes = what.writes,
+                                    .protection = what.protection};
+        const bool added = fabric_->add(port, what.token, exposure).has_value();
         memory_[what.port] = std::move(memory);
         return added;
       }

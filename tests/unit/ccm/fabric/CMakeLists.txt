@@ -6,4 +6,5 @@ hapair_test(fabric_test
 add_dependencies(fabric_test hapair-shm-port)
 target_compile_definitions(fabric_test PRIVATE SHM_PORT_PROGRAM="$<TARGET_FILE:hapair-shm-port>")
 
-hapair_test(iwarp_test UNITY SOURCES iwarp/mpa_test.cc iwarp/stream_test.cc LINKS hapair_ccm_fabric_iwarp LABELS unit)
+hapair_test(iwarp_test UNITY SOURCES iwarp/mpa_test.cc iwarp/port_protection_test.cc iwarp/stream_test.cc
+  LINKS hapair_ccm_fabric_iwarp LABELS unit)

@@ -28,9 +28,9 @@ PortToken PortFabricContract::token(std::uint8_t mark) {
 }
 
 void PortFabricContract::expose(bool reads, bool writes) {
-  const auto added = rig_->partner().add(kPort, token(1), memory_.exposure(reads, writes));
+  const auto added = add(rig_->partner(), kPort, token(1), memory_.exposure(reads, writes));
   ASSERT_TRUE(added) << added.error();
-  const auto own = rig_->own().add(kPort, token(2), {});
+  const auto own = add(rig_->own(), kPort, token(2), {});
   ASSERT_TRUE(own) << own.error();
 }
 
@@ -203,8 +203,8 @@ TEST_P(PortFabricContract, DeliversMessagesInOrderIntoTheBuffersInOrder) {
 
 TEST_P(PortFabricContract, ServesBothDirectionsAtOnce) {
   ExposedMemory own_memory(kBytes);
-  ASSERT_TRUE(rig_->partner().add(kPort, token(1), memory_.exposure()));
-  ASSERT_TRUE(rig_->own().add(kPort, token(2), own_memory.exposure()));
+  ASSERT_TRUE(add(rig_->partner(), kPort, token(1), memory_.exposure()));
+  ASSERT_TRUE(add(rig_->own(), kPort, token(2), own_memory.exposure()));
   rig_->own().connect(clock_.now(), kPort, token(1));
   rig_->as_partner([this] { rig_->partner().connect(clock_.now(), kPort, token(2)); });
   for (const auto* events : {&own_events_, &partner_events_}) {
@@ -311,7 +311,7 @@ TEST_P(PortFabricContract, EachOperationEndsOnceWhereThePartnerIsKilled) {
   expect_event(Kind::lost, rig_->traits().killed);
   rig_->own().connect(clock_.now(), kPort, token(1));  // the new one has not added the port yet
   expect_event(Kind::not_connected, refused);
-  ASSERT_TRUE(rig_->partner().add(kPort, token(1), memory_.exposure()));
+  ASSERT_TRUE(add(rig_->partner(), kPort, token(1), memory_.exposure()));
   expect_connected();
 }
 
@@ -397,7 +397,7 @@ TEST_P(PortFabricContract, ARemovedPortIsGoneForThePartnerAndMayBeAddedAnew) {
   expose();
   expect_connected();
   rig_->partner().remove(clock_.now(), kPort);
-  ASSERT_TRUE(rig_->partner().add(kPort, token(3), memory_.exposure()));
+  ASSERT_TRUE(add(rig_->partner(), kPort, token(3), memory_.exposure()));
   const auto bytes = pattern(10, 1);
   rig_->own().post_write(clock_.now(), kPort, OperationId(1), 0, bytes);
   auto event = own_event();
@@ -415,8 +415,8 @@ TEST_P(PortFabricContract, ARemovedPortIsGoneForThePartnerAndMayBeAddedAnew) {
 TEST_P(PortFabricContract, PortsDoNotDisturbEachOther) {
   expose(true, false);
   ExposedMemory other(kBytes);
-  ASSERT_TRUE(rig_->partner().add(kOther, token(4), other.exposure()));
-  ASSERT_TRUE(rig_->own().add(kOther, token(5), {}));
+  ASSERT_TRUE(add(rig_->partner(), kOther, token(4), other.exposure()));
+  ASSERT_TRUE(add(rig_->own(), kOther, token(5), {}));
   expect_connected();
   rig_->own().connect(clock_.now(), kOther, token(4));
   expect_event(Kind::connected, none);

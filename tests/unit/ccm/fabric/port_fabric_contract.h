@@ -32,6 +32,7 @@ class PortRig {
  public:
   virtual ~PortRig() = default;
   [[nodiscard]] virtual PortTraits traits() const { return {}; }
+  [[nodiscard]] virtual PortProtection protection() const { return PortProtection::token; }
   virtual PortFabric& own() = 0;      // open
   virtual PortFabric& partner() = 0;  // open
   // What the partner's end does, it does on the partner's host.
@@ -57,6 +58,12 @@ class PortFabricContract : public ::testing::TestWithParam<MakePortRig> {
   }
 
   static PortToken token(std::uint8_t mark);
+  // Adds a port with the rig's protection.
+  std::expected<void, std::string> add(PortFabric& fabric, PortId port, const PortToken& own_token,
+                                       PortExposure exposure) const {
+    exposure.protection = rig_->protection();
+    return fabric.add(port, own_token, exposure);
+  }
   // The partner exposes memory_ as port kPort.
   void expose(bool reads = true, bool writes = true);
   void expect_connected();

@@ -96,7 +96,7 @@ TEST(SessionBlock, WhatIsBeyondThePortsListedIsNotLookedAt) {
 TEST(SessionBlock, UnknownCapabilitiesAndSpareBytesAreNoError) {
   EXPECT_TRUE(sound_with([](SessionBlockLayout& block) {
     block.capabilities = UINT64_MAX;
-    block.zero_a = 1;
+    block.encrypts = block.waives = UINT8_MAX;
     block.zero_b.fill(1);
     block.ports[0].zero.fill(1);
     block.software.fill('x');

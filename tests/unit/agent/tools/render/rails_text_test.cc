@@ -5,6 +5,8 @@
 
 #include <chrono>
 
+#include "ccm/wire/port_channel.h"
+
 namespace hapair::cli {
 namespace {
 
@@ -44,6 +46,16 @@ TEST(RailsText, TellsWhatBeatingCosts) {
   const Json json = rails_json(self, kRailsNow);
   EXPECT_EQ(json["beats"]["core_share"].dump(), "0.01924");
   EXPECT_EQ(json["beats"]["processor_ns"].dump(), "7000000000");
+}
+
+TEST(RailsText, ShowsTheProtectionOfAReadyPortOnly) {
+  ccm::CcmSelfLayout self = connected();
+  self.port_count = 1;
+  self.ports[0].protection = static_cast<std::uint8_t>(ccm::PortProtection::encrypted);
+  EXPECT_THAT(rails_text(self, kRailsNow, {}), testing::EndsWith("  -\n"));
+  self.ports[0].state = static_cast<std::uint8_t>(ccm::PortStandingState::ready);
+  EXPECT_THAT(rails_text(self, kRailsNow, {}), testing::EndsWith("  encrypted\n"));
+  EXPECT_EQ(rails_json(self, kRailsNow)["ports"][0]["protection"].dump(), "\"encrypted\"");
 }
 
 TEST(RailsText, IsARowForEachChannelAndALineForAllElse) {

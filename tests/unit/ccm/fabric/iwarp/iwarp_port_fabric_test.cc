@@ -22,13 +22,14 @@ IwarpSettings settings(Host own, bool v6 = false) {
 
 class IwarpPortRig final : public PortRig {
  public:
-  explicit IwarpPortRig(bool v6) : v6_(v6) {
+  explicit IwarpPortRig(bool v6, PortProtection protection = PortProtection::token) : v6_(v6), protection_(protection) {
     restart_partner();
     hosts_.enter(Host::alpha);
     own_.emplace(settings(Host::alpha, v6_));
     const auto opened = own_->open();
     EXPECT_TRUE(opened) << opened.error();
   }
+  [[nodiscard]] PortProtection protection() const override { return protection_; }
   PortFabric& own() override { return *own_; }
   PortFabric& partner() override { return *partner_; }
   void restart_partner() override {
@@ -50,12 +51,16 @@ class IwarpPortRig final : public PortRig {
 
  private:
   bool v6_;
+  PortProtection protection_;
   TwoHosts hosts_;
   std::optional<IwarpPortFabric> own_;
   std::optional<IwarpPortFabric> partner_;
 };
 
-std::unique_ptr<PortRig> make_rig() { return TwoHosts::possible() ? std::make_unique<IwarpPortRig>(false) : nullptr; }
+// Each runs one of the two data paths.
+std::unique_ptr<PortRig> make_rig() {
+  return TwoHosts::possible() ? std::make_unique<IwarpPortRig>(false, PortProtection::encrypted) : nullptr;
+}
 std::unique_ptr<PortRig> make_rig6() { return TwoHosts::possible() ? std::make_unique<IwarpPortRig>(true) : nullptr; }
 INSTANTIATE_TEST_SUITE_P(Iwarp, PortFabricContract, ::testing::Values(&make_rig));
 INSTANTIATE_TEST_SUITE_P(IwarpOverIpv6, PortFabricContract, ::testing::Values(&make_rig6));
