@@ -3,3 +3,5 @@ hapair_program(copy SOURCES copy.cc LINKS hapair_ccm_base)
 hapair_program(bare_beat SOURCES bare_beat.cc)
 # It contains the C library, so that a test VM needs only this file.
 hapair_program(port_times SOURCES port_times.cc ${PROJECT_SOURCE_DIR}/ccm/client/hapair_ports.cc LINKS hapair_ccm_direct)
+pkg_check_modules(TLS REQUIRED IMPORTED_TARGET libssl libcrypto)
+hapair_program(tls_times SOURCES tls_times.cc LINKS PkgConfig::TLS)
