@@ -4,7 +4,7 @@ hapair_library(hapair_ccm_client
   PUBLIC_LINKS hapair_ccm_base hapair_ccm_wire)
 hapair_library(hapair_ccm_direct
   SOURCES direct_fabrics.cc
-  LINKS hapair_ccm_fabric_iwarp hapair_ccm_fabric_verbs
+  LINKS hapair_ccm_fabric_iwarp hapair_ccm_fabric_verbs hapair_ccm_wire
   PUBLIC_LINKS hapair_ccm_client hapair_ccm_fabric)
 
 # For storage software in C: one library with nothing but hapair_ports.h to be seen of it.

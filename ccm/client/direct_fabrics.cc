@@ -4,10 +4,12 @@
 
 #include "ccm/fabric/iwarp/iwarp_port_fabric.h"
 #include "ccm/fabric/verbs/verbs_port_fabric.h"
+#include "ccm/wire/mac.h"
 
 namespace hapair::ccm {
 
 std::unique_ptr<PortFabric> open_direct_fabric(const RailRoute& route) {
+  if (!start_crypto()) return nullptr;
   const std::string address(name_in(route.address));
   const std::string partner_address(name_in(route.partner_address));
   std::unique_ptr<PortFabric> fabric;

@@ -38,6 +38,8 @@ std::expected<void, std::string> IwarpPortFabric::open() {
                                      settings_.direct ? std::nullopt : std::optional(kListener));
   if (!service) return std::unexpected(service.error());
   service_.emplace(std::move(*service));
+  // libcrypto reads its configuration at first use, and the ports' thread must not wait for a disk.
+  if (!settings_.direct) (void)iwarp::FrameSeal::make();
   return {};
 }
 
