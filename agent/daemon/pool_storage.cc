@@ -69,7 +69,7 @@ void PoolStorage::resources_replaced() {
   other_problems_.clear();
   Resolver resolver(usages_in(config_.pools), survey_.reports().members);
   guard_.refresh(clock_.now(), resolver);
-  caches_ = find_volatile_caches(config_.pools, survey_.reports());
+  caches_ = tolerated_caches(config_.pools, survey_.reports());
   log_findings();
   survey_.ask(lasting_queries(usages_in(config_.pools)));
   surveyed_at_ = Instant::min();
@@ -104,7 +104,7 @@ void PoolStorage::review_in_background() {
       [config = config_, reports = survey_.reports()](const std::stop_token&) {
         constexpr Duration kUntilReplaced = std::chrono::hours(24);
         return BackgroundPoll<Review>::Round{
-            {check_active_rules(config, reports.members), find_volatile_caches(config.pools, reports)}, kUntilReplaced};
+            {check_active_rules(config, reports), tolerated_caches(config.pools, reports)}, kUntilReplaced};
       },
       [this, began = clock_.now()](Review review) {
         awaits_review_ = false;
@@ -198,7 +198,7 @@ void PoolStorage::after_action(ResourceId id, ResourceAction action, const Actio
 
 // A problem that the pair has already must not block another repair. A conflict must, because a reload acts on it.
 std::vector<std::string> PoolStorage::problems_in(const AgentConfig& next) const {
-  const RuleOptions options{.members = survey_.reports().members, .active_pools = config_.pools};
+  const RuleOptions options{.members = survey_.reports().members, .active_pools = config_.pools, .caches = survey_.reports()};
   const RuleFindings rules = check_rules(next, options);
   std::vector<std::string> problems;
   problems.reserve(rules.conflicts.size());

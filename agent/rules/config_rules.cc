@@ -72,6 +72,9 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   for (const Conflict& conflict : result.conflicts)
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
   for (const auto& [resource, text, keeps_mounted] : result.storage.outside) refuse(resource, text);
+  for (const VolatileCache& cache : find_volatile_caches(config.pools, options.caches)) {
+    if (cache.refused) refuse(cache.resource, cache.text);
+  }
   std::ranges::move(kernel_disk_names(config), std::back_inserter(problems));
   check_outside_uses(config, options, result.found);
   std::ranges::move(reused_disk_numbers(config, {}), std::back_inserter(problems));
@@ -79,10 +82,10 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   return result;
 }
 
-RuleFindings check_active_rules(const AgentConfig& config, const MemberDisks& members) {
-  RuleFindings result = check_rules(config, {.members = members});
+RuleFindings check_active_rules(const AgentConfig& config, const ToolReports& reports) {
+  RuleFindings result = check_rules(config, {.members = reports.members, .caches = reports});
   for (const cli::OutsideUse& use :
-       cli::find_outside_uses(config.pair, config.pools, members, cli::KernelTargets::skip))
+       cli::find_outside_uses(config.pair, config.pools, reports.members, cli::KernelTargets::skip))
     result.storage.outside.push_back({use.resource, with_remedy(use, Repairs::by_prepare), use.keeps_mounted});
   return result;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 #include "agent/config/agent_config.h"
 #include "agent/storage/conflicts.h"
+#include "agent/storage/tool_reports.h"
 #include "agent/types/served_storage.h"
 #include "agent/types/setup/review.h"
 
@@ -20,6 +21,7 @@ struct RuleOptions {
   std::vector<std::string> expected_files{};  // password files that are about to be installed
   PoolList active_pools{};                    // those that the configuration would replace
   Repairs repairs = Repairs::by_prepare;
+  ToolReports caches{};  // how the volumes cache writes, as far as that is known
 };
 
 struct RuleFindings {
@@ -30,7 +32,7 @@ struct RuleFindings {
 
 RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options);
 // For hapaird's background thread. The storage outside its pool also has what else on this node starts or serves it.
-RuleFindings check_active_rules(const AgentConfig& config, const MemberDisks& members);
+RuleFindings check_active_rules(const AgentConfig& config, const ToolReports& reports);
 
 // All but the conflicts, and the storage outside its pool.
 std::vector<std::string> problems_beside_storage(const RuleFindings& rules);

@@ -21,7 +21,7 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
           outside/outside_uses.cc outside/samba_scan.cc outside/samba_shares.cc outside/target_scan.cc
           outside/unit_scan.cc outside/zfs_cache.cc
           outside/zfs_scan.cc
-  LINKS PkgConfig::SODIUM nlohmann_json::nlohmann_json
+  LINKS PkgConfig::SODIUM hapair_agent_superblock nlohmann_json::nlohmann_json
   PUBLIC_LINKS hapair_agent_address hapair_agent_drbd hapair_agent_types)
 
 # The helper programs of the file servers and of the block targets.
@@ -29,7 +29,8 @@ hapair_library(hapair_agent_files UNITY
   SOURCES files/child.cc files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
           nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc nfs/nfs_versions.cc
           smb/included_shares.cc smb/samba_config.cc smb/samba_rules.cc smb/share_folders.cc smb/smb_include.cc smb/smb_settings.cc
-  LINKS fmt::fmt hapair_ccm_config resolv Threads::Threads
+          zfs/dataset_sync.cc
+  LINKS fmt::fmt hapair_agent_mounts hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)

@@ -60,18 +60,34 @@ std::vector<Conflict> find_conflicts(const ccm::PairConfig& pair, const PoolList
 
 std::vector<VolatileCache> find_volatile_caches(const PoolList& pools, const ToolReports& reports) {
   std::vector<VolatileCache> caches;
-  CacheSearch search(usages_in(pools), reports);
+  std::vector<std::string> own_mounts;
+  for (const PoolConfig& pool : pools) {
+    for (const ResourceConfig& resource : pool.resources) {
+      if (const auto key = type_of(resource).traits.mount_parameter; !key.empty())
+        own_mounts.push_back(resource.parameter(key));
+    }
+  }
+  CacheSearch search(usages_in(pools), reports, own_mounts);
   for (PoolIndex p = 0; p < pools.size(); ++p) {
     for (std::size_t r = 0; r < pools[p].resources.size(); ++r) {
       const ResourceConfig& resource = pools[p].resources[r];
-      CacheRisk found = namesake_of(resource).cache_risk(resource, search);
-      if (!found) continue;
-      caches.push_back({{p, r},
-                        fmt::format("{}/{} {} lose acknowledged writes when its node fails: {}", pools[p].name.view(),
-                                    resource.name, found->certain ? "can" : "might", found->cause),
-                        std::move(found->command)});
+      for (CacheFinding& found : namesake_of(resource).cache_risk(resource, search)) {
+        // hapair's own agents run the remedy in each start and monitor.
+        const bool is_repaired = !found.command.empty() && resource.provider == "hapair";
+        caches.push_back({{p, r},
+                          fmt::format("{}/{} {} lose acknowledged writes when its node fails: {}", pools[p].name.view(),
+                                      resource.name, found.certain ? "can" : "might", found.cause),
+                          std::move(found.command),
+                          found.certain && !found.tolerated && !is_repaired});
+      }
     }
   }
+  return caches;
+}
+
+std::vector<VolatileCache> tolerated_caches(const PoolList& pools, const ToolReports& reports) {
+  std::vector<VolatileCache> caches = find_volatile_caches(pools, reports);
+  std::erase_if(caches, [](const VolatileCache& cache) { return cache.refused; });
   return caches;
 }
 

@@ -29,8 +29,11 @@ struct VolatileCache {
   ResourceId resource;
   std::string text;                    // a sentence with the remedy
   std::vector<std::string> command{};  // the remedy, if it is one command
+  bool refused = false;                // by a rule; otherwise it is only reported
 };
 std::vector<VolatileCache> find_volatile_caches(const PoolList& pools, const ToolReports& reports);
+// Those that no rule refuses.
+std::vector<VolatileCache> tolerated_caches(const PoolList& pools, const ToolReports& reports);
 // Without the file system in which a block target keeps its own state.
 Usages data_usages(const PoolConfig& pool);
 

@@ -17,7 +17,19 @@ Checked BlockSetup::check_plan(const PlannedPool& pool) const {
   }
   if (const std::string bytes = pool.option("block_size"); !bytes.empty() && !block::is_block_size(bytes))
     return std::unexpected("block_size: " + not_allowed(bytes, "512, 1024, 2048 or 4096"));
+  if (const std::string value = pool.option_or("durable", "true"); value != "true" && value != "false")
+    return std::unexpected("durable: " + not_allowed(value, "true or false"));
+  if (const std::string value = pool.option("reservations"); !value.empty() && value != "none")
+    return std::unexpected("reservations: " + not_allowed(value, "none; to keep them, give state=DEVICE"));
   return {};
+}
+
+std::string BlockSetup::durable_value(const PlannedPool& pool) {
+  return pool.option_or("durable", "true") == "false" ? "false" : "";
+}
+
+void BlockSetup::keep_durable(const ResourceConfig& old, PlannedPool& pool) {
+  if (old.parameter("durable") == "false") pool.kept_settings["durable"] = "false";
 }
 
 std::string BlockSetup::uuid_of(const Recipe& recipe) {

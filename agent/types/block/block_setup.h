@@ -16,6 +16,9 @@ class BlockSetup : public TypeSetup {
   static std::string uuid_of(const Recipe& recipe);
   // The first disk has the identity that Debian's agents would give it. The others derive theirs from their numbers.
   static std::string disk_list(const PlannedPool& pool, std::size_t number, const std::string& identity);
+  // The parameter `durable` in JSON. It is empty, and so left out, unless the user has opted out.
+  static std::string durable_value(const PlannedPool& pool);
+  static void keep_durable(const ResourceConfig& old, PlannedPool& pool);
   static std::string host_list(const PlannedPool& pool);
   // `own` has the disks if the resource is hapair's target. `serial` is the parameter of Debian's agent.
   static void keep(const std::string& name, const block::Target& own, const std::string& serial, PlannedPool& pool);

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <fmt/core.h>
+#include <algorithm>
+#include <iterator>
 #include "agent/types/block/block_rehearsal.h"
 #include "agent/types/block/target_settings.h"
 #include "agent/types/resource_type.h"
@@ -22,10 +24,18 @@ class BlockTarget final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
-    for (const block::Disk& disk : target_of(resource).disks) {
-      if (CacheRisk risk = search.of_device(disk.device)) return risk;
+    const block::Target target = target_of(resource);
+    CacheRisk risks;
+    for (const block::Disk& disk : target.disks)
+      std::ranges::move(search.of_device(disk.device), std::back_inserter(risks));
+    for (CacheFinding& risk : risks) {
+      risk.tolerated = !target.durable;
+      if (!target.durable) risk.command.clear();
+      if (target.durable && risk.certain && risk.command.empty())
+        risk.cause += R"(, or accept the loss with "durable": false, which is durable=false in --pool)";
     }
-    return search.of_unflushed(synchronous_folder(resource));
+    std::ranges::move(search.of_unflushed(synchronous_folder(resource)), std::back_inserter(risks));
+    return risks;
   }
   std::string synchronous_folder(const ResourceConfig& resource) const override {
     const std::string given = resource.parameter("reservations");

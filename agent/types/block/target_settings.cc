@@ -149,6 +149,12 @@ std::vector<std::string> host_names(const std::string& list, Target& target) {
   return target.open ? std::vector<std::string>() : names;
 }
 
+void parse_durable(const std::string& given, Target& target) {
+  target.durable = given != "false";
+  if (target.durable && !given.empty() && given != "true")
+    target.problems.push_back(refusal("durable", given, "true or false"));
+}
+
 // The serial number becomes part of a file name.
 void parse_reservations(const std::string& given, Target& target) {
   constexpr std::size_t kLongestSerial = 200;
@@ -199,6 +205,7 @@ Target parse_iscsi_target(const Settings& settings) {
   if (!target.chap_file.empty() && !target.chap_file.starts_with('/'))
     target.problems.push_back(refusal("chap_file", target.chap_file, "an absolute path"));
   parse_reservations(settings("reservations"), target);
+  parse_durable(settings("durable"), target);
   return target;
 }
 
@@ -210,6 +217,7 @@ Target parse_nvme_target(const Settings& settings) {
   if (target.serial.empty()) target.serial = digits_for(target.name).substr(0, 16);
   if (!letters_and(target.serial, "._-") || target.serial.size() > kLongestSerial)
     target.problems.push_back(refusal("serial", target.serial, "1 to 20 letters and digits"));
+  parse_durable(settings("durable"), target);
   parse_disks(settings, kNamespaceRules, target);
   for (const std::string& name : host_names(settings("hosts"), target)) {
     add_once(target.hosts, name);

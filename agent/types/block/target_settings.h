@@ -37,6 +37,7 @@ struct Target {
   // iSCSI only. With neither, clients get reservations that a move loses, as up to 0.4.0.
   std::string reservation_folder{};
   bool refuses_reservations = false;
+  bool durable = true;  // false: the user accepts disks that cache writes in this node's memory
 };
 
 struct NvmePort {

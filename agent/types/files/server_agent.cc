@@ -37,6 +37,7 @@ class ServerAgent {
 
   // If the server runs already, it only takes the new parameters.
   OcfResult start() {
+    if (const auto kept = keep_writes(SyncCaller::start); !kept) return result_of(kept.error());
     if (context_.namespaces.exist()) {
       if (!is_owner()) return {};
       if (OcfResult updated = inside([this] { return server_.update(); }); updated.code != OcfCode::not_running)
@@ -77,10 +78,17 @@ class ServerAgent {
     if (!is_owner())
       return {OcfCode::degraded, "another resource has the namespace " + context_.settings("netns") +
                                      ", so this one serves nothing; see hapair check"};
-    return inside([this] { return server_.monitor(); });
+    OcfResult result = inside([this] { return server_.monitor(); });
+    if (!result.ok() && result.code != OcfCode::degraded) return result;
+    const auto kept = keep_writes(SyncCaller::monitor);
+    return kept ? result : OcfResult{OcfCode::degraded, kept.error()};
   }
 
  private:
+  [[nodiscard]] std::expected<void, std::string> keep_writes(SyncCaller caller) const {
+    return ensure_dataset_sync({}, context_.places.directory, server_.dataset_sync(), caller);
+  }
+
   // A second resource with the same namespace must not stop the first one's server.
   [[nodiscard]] bool is_owner() const {
     const std::string owner = context_.namespaces.owner();

@@ -5,6 +5,7 @@
 #include "agent/types/files/ocf_result.h"
 #include "agent/types/files/server_names.h"
 #include "agent/types/files/settings.h"
+#include "agent/types/zfs/dataset_sync.h"
 
 namespace hapair::files {
 
@@ -30,6 +31,8 @@ class PoolServer {
   [[nodiscard]] virtual std::string installation_problem() const = 0;
   // Tries the steps of a start that do not need the pool.
   [[nodiscard]] virtual std::string start_problem() const = 0;
+  // What it needs of the ZFS datasets that it serves.
+  [[nodiscard]] virtual DatasetSync dataset_sync() const { return DatasetSync::standard; }
   // After a start or a monitor, saves what hapaird needs to know.
   virtual void publish() const {}
 

@@ -87,6 +87,11 @@ class IscsiSetup final : public BlockSetup {
     }
     refuse_mounted_disks("luns", target, review);
     check_reservation_folder(target.reservation_folder, resource, review);
+    if (resource.parameter("reservations").empty())
+      review.problem("",
+                     "clients' SCSI reservations would be granted, and lost in a move; set the parameter reservations "
+                     R"(to a mount point of the pool, or to "none" if no client uses them; in --pool, add state=DEVICE )"
+                     "or reservations=none");
     const auto chap = block::read_chap_file(target.chap_file);
     if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
     if (const std::string stray = chap ? chap->stray_text() : ""; !stray.empty())
@@ -105,7 +110,7 @@ class IscsiSetup final : public BlockSetup {
 
   ServiceKeys service() const override {
     return {
-        "iscsi", true, {"clients", "target", "lun", "serial", "chap_file", "state", "block_size"}, {"clients", "lun"}};
+        "iscsi", true, {"clients", "target", "lun", "serial", "chap_file", "state", "block_size", "reservations", "durable"}, {"clients", "lun"}};
   }
 
   // The addresses come last: an initiator that logs in before a LUN exists fails its I/O.
@@ -131,6 +136,7 @@ class IscsiSetup final : public BlockSetup {
                 {"initiators", host_list(pool)},
                 {"chap_file", in_json(pool.option("chap_file"))},
                 {"reservations", in_json(reservations)},
+                {"durable", durable_value(pool)},
                 {"luns", disk_list(pool, 0, fmt::format("serial={} model={}.lun", uuid_of(recipe), pool.name))}});
     add_addresses(recipe, "target");
   }
@@ -138,6 +144,7 @@ class IscsiSetup final : public BlockSetup {
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
     keep(old.parameter("iqn"), block::parse_iscsi_target(old.settings()), old.parameter("scsi_sn"), pool);
     if (!old.parameter("iqn").empty() && old.parameter("reservations").empty()) pool.kept_settings["reservations"] = "";
+    keep_durable(old, pool);
   }
 
   std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {

@@ -17,25 +17,43 @@ bool uses_tgt(const ResourceConfig& lun) {
   return implementation.empty() ? ::access("/usr/sbin/tgtadm", X_OK) == 0 : implementation == "tgt";
 }
 
-// tgt flushes each write if the caching mode page has its WCE bit clear.
-bool tgt_flushes_each_write(const ResourceConfig& lun) {
+// The WCE bit of the caching mode page, if the user has set that page. While it is clear, tgt flushes each write.
+std::optional<bool> tgt_write_cache(const ResourceConfig& lun) {
   constexpr std::string_view kCachingPage = "mode_page=8:0:18:";
   constexpr unsigned long kWriteCacheEnabled = 4;
   const std::string more = lun.parameter("additional_parameters");
   const std::size_t page = more.find(kCachingPage);
-  const bool cache_off = page != std::string::npos && lun.parameter("tgt_bstype") != "aio" &&
-                         (std::strtoul(&more[page + kCachingPage.size()], nullptr, 0) & kWriteCacheEnabled) == 0;
-  return cache_off || (has_item(lun.parameter("tgt_bsoflags"), ':', "sync") && lun.parameter("tgt_bstype") != "aio");
+  if (page == std::string::npos) return std::nullopt;
+  return (std::strtoul(&more[page + kCachingPage.size()], nullptr, 0) & kWriteCacheEnabled) != 0;
+}
+
+bool has_tgt_flag(const ResourceConfig& lun, const std::string& flag) {
+  return has_item(lun.parameter("tgt_bsoflags"), ':', flag);
+}
+
+// Whether a start adds the flag sync. Only the store rdwr, which is the default for a disk, honors it.
+bool gets_sync_flag(const ResourceConfig& lun) {
+  const std::string store = lun.parameter("tgt_bstype");
+  const std::string kind = lun.parameter("tgt_device_type");
+  const bool is_direct_device = has_tgt_flag(lun, "direct") && lun.parameter("path").starts_with("/dev/");
+  return (store == "rdwr" || (store.empty() && (kind.empty() || kind == "disk"))) && !has_tgt_flag(lun, "sync") &&
+         !is_direct_device && !tgt_write_cache(lun).has_value();
 }
 
 CacheRisk tgt_cache_risk(const ResourceConfig& lun, CacheSearch& search) {
   const std::string path = lun.parameter("path");
-  const std::string type = lun.parameter("tgt_bstype");
-  if (!type.empty() && type != "rdwr" && type != "aio") return std::nullopt;  // no local storage
-  if (tgt_flushes_each_write(lun)) return search.of_flushed(path);
-  if (search.is_device(path) && (type == "aio" || has_item(lun.parameter("tgt_bsoflags"), ':', "direct")))
-    return search.of_device(path);
-  return CacheFinding{R"(tgt does not flush it; set the parameters "tgt_bstype": "rdwr" and "tgt_bsoflags": "sync")"};
+  const std::string store = lun.parameter("tgt_bstype");
+  if (store == "aio") {
+    if (search.is_device(path)) return search.of_device(path);
+    return {{R"(tgt does not flush a file with the store aio; set "tgt_bstype": "rdwr")"}};
+  }
+  if (!store.empty() && store != "rdwr") return {};  // no local storage
+  if (has_tgt_flag(lun, "sync") || tgt_write_cache(lun) == false || (lun.is_standard() && gets_sync_flag(lun)))
+    return search.of_flushed(path);
+  if (has_tgt_flag(lun, "direct") && search.is_device(path)) return search.of_device(path);
+  if (tgt_write_cache(lun) == true) return chosen_cache("its mode page turns tgt's write cache on; remove that");
+  if (!gets_sync_flag(lun)) return {};  // it is no disk
+  return {{R"(tgt does not flush it; set the parameter "tgt_bsoflags": "sync")"}};
 }
 
 void rehearse_reservations(const block::Target& target, Rehearsal& rehearsal) {
@@ -58,7 +76,13 @@ class DebianIscsi final : public ResourceType {
     if (!is_lun()) return {};
     if (uses_tgt(resource)) return tgt_cache_risk(resource, search);
     if (resource.parameter("liot_bstype") != "fileio") return search.of_device(resource.parameter("path"));
-    return CacheFinding{"LIO's fileio writes to the page cache; export a block device with liot_bstype block"};
+    return {{"LIO's fileio writes to the page cache; export a block device with liot_bstype block"}};
+  }
+  ParameterList corrections(const ResourceConfig& resource, ResourceAction action, const std::set<std::string>&,
+                            const PoolList&) const override {
+    if (action != ResourceAction::start || !is_lun() || !uses_tgt(resource) || !gets_sync_flag(resource)) return {};
+    const std::string given = resource.parameter("tgt_bsoflags");
+    return {{"tgt_bsoflags", given.empty() ? "sync" : given + ":sync"}};
   }
   void add_needs(const ResourceConfig& resource, const PoolConfig&, std::set<Need>& needs) const override {
     const std::string implementation = is_lun() ? "" : resource.parameter("implementation");

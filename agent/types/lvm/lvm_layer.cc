@@ -21,10 +21,14 @@ void take_physical_volumes(const std::string& output, ToolReports& reports) {
   }
 }
 
-void take_thin_volumes(const std::string& output, ToolReports& reports) {
+// These commit their block maps only at a flush, or about once a second.
+void take_mapped_volumes(const std::string& output, ToolReports& reports) {
   reports.forget_settings("lvm/");
   for (const auto& row : rows_in(output, '|')) {
-    if (row[2] == "thin" || row[2] == "vdo") reports.cache_settings["lvm/" + row[0] + "/" + row[1]] = row[2];
+    const std::string location = "lvm/" + row[0] + "/" + row[1];
+    if (row[2] == "thin" || row[2] == "vdo") reports.cache_settings[location] = "a thin or VDO volume";
+    if (row[2] == "writecache" || (row[2] == "cache" && row.back() == "writeback"))
+      reports.cache_settings[location] = "a volume with a write cache";
   }
 }
 
@@ -93,13 +97,17 @@ class LvmLayer final : public StorageLayer {
 
   std::vector<ToolQuery> queries(const std::set<std::string>&) const override {
     return {{lvm_report("pvs", "vg_name,pv_name"), take_physical_volumes},
-            {lvm_report("lvs", "vg_name,lv_name,segtype"), take_thin_volumes, "lvm/"}};
+            {lvm_report("lvs", "vg_name,lv_name,segtype,cache_mode"), take_mapped_volumes, "lvm/"}};
   }
 
   CacheRisk cache_risk(const std::string& name, CacheUse use, const ToolReports& reports) const override {
     if (use != CacheUse::device) return {};
-    if (reports.cache_settings.contains("lvm/" + name))
-      return CacheFinding{name + " is a thin or VDO volume, which saves its block map late; use a plain volume"};
+    // What is built on such a volume loses writes too, except for DRBD, whose other copy keeps them.
+    for (const auto& [location, kind] : reports.cache_settings) {
+      if (contains_location(location, "lvm/" + name) && !("lvm/" + name).substr(location.size()).contains("/drbd"))
+        return {{location.substr(location.find('/') + 1) + " is " + kind +
+                 ", which saves its block map late; use a plain volume"}};
+    }
     return reports.unanswered.contains("lvm/") ? unknown_cache(name, "lvm lvs") : CacheRisk();
   }
 };

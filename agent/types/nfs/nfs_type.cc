@@ -16,7 +16,7 @@ class NfsServer final : public FileServer {
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     if (!resource.is_standard()) return {};
     for (const files::NfsExport& entry : files::parse_exports(resource.settings()).exports) {
-      if (std::ranges::any_of(entry.clients, &files::NfsClient::is_async)) return CacheFinding{kAsyncExport};
+      if (std::ranges::any_of(entry.clients, &files::NfsClient::is_async)) return chosen_cache(kAsyncExport);
     }
     return search.of_datasets(resource.parameter("directory"));
   }
@@ -62,7 +62,7 @@ class ExportFs final : public ResourceType {
   }
   bool in_kernel(const ResourceConfig&) const override { return true; }
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
-    if (("," + resource.parameter("options") + ",").contains(",async,")) return CacheFinding{kAsyncExport};
+    if (("," + resource.parameter("options") + ",").contains(",async,")) return chosen_cache(kAsyncExport);
     return search.of_datasets(resource.parameter("directory"));
   }
   // Its first step needs the mounted pool.

@@ -43,7 +43,7 @@ class NvmeSetup final : public BlockSetup {
   }
 
   ServiceKeys service() const override {
-    return {"nvme", true, {"clients", "target", "lun", "serial", "transport"}, {"clients", "lun"}};
+    return {"nvme", true, {"clients", "target", "lun", "serial", "transport", "durable"}, {"clients", "lun"}};
   }
 
   // Each port follows its address, because the kernel can listen only on an address that is already configured.
@@ -58,6 +58,7 @@ class NvmeSetup final : public BlockSetup {
                {{"nqn", nqn},
                 {"serial", in_json(serial.substr(0, 16))},
                 {"hosts", host_list(pool)},
+                {"durable", durable_value(pool)},
                 {"namespaces", disk_list(pool, 1, "uuid=" + uuid)}});
     for (std::size_t i = 0; i < pool.addresses.size(); ++i) {
       add_address(recipe, i, "subsystem");
@@ -69,6 +70,7 @@ class NvmeSetup final : public BlockSetup {
 
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
     keep(old.parameter("nqn"), block::parse_nvme_target(old.settings()), old.parameter("uuid"), pool);
+    keep_durable(old, pool);
   }
 
   std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {

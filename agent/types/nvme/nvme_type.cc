@@ -16,7 +16,7 @@ class NvmetNamespace final : public ResourceType {
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     const std::string path = resource.parameter("backing_path");
     if (search.is_device(path)) return search.of_device(path);
-    return CacheFinding{"nvmet does not flush the blocks that it allocates in a file; export a block device"};
+    return {{"nvmet does not flush the blocks that it allocates in a file; export a block device"}};
   }
   KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
   // Its first step changes the target.

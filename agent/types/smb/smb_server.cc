@@ -108,6 +108,10 @@ class SambaServer final : public PoolServer {
     return include ? "" : include.error();
   }
 
+  DatasetSync dataset_sync() const override {
+    return context_.settings("durable") == "false" ? DatasetSync::any : DatasetSync::always;
+  }
+
   void publish() const override {
     const auto save = [](const std::string& file, const std::string& text) {
       if (content_of(file) != text) Changes().check(replace_file(file, text, Durability::until_reboot));

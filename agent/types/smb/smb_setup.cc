@@ -1,7 +1,9 @@
 // The checks, the recipe and the client commands for SMB.
 #include <fmt/core.h>
+#include <unistd.h>
 #include <algorithm>
 #include "agent/base/os/text.h"
+#include "agent/storage/superblock.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/pool_usages.h"
@@ -15,14 +17,30 @@
 namespace hapair::cli {
 namespace {
 
+// What the disk has, if the configuration leaves that open. "auto" if this node cannot read the disk. Empty if that is
+// not judged here: hapaird must not wait for a disk, and the mount table shows a mounted file system.
+std::string file_system_of(const ResourceConfig& mount, const Review& review) {
+  if (std::string type = mount.parameter("fstype"); type != "auto") return type;
+  if (review.depth == ReviewDepth::file || ::geteuid() != 0 ||
+      agent::Resolver(agent::usages_in({*review.pool})).mount_at(mount.parameter("directory")) != nullptr)
+    return {};
+  const std::string found = read_superblock(device_behind_tag(mount.parameter("device"))).type;
+  return found.empty() ? "auto" : found;
+}
+
 // Samba's syncops:onmeta is no remedy, because it flushes only a share's top folder.
 void check_durable_mounts(const std::string& directory, Review& review) {
   for (const ResourceConfig& mount : review.pool->resources) {
     const std::string point = mount.parameter("directory");
-    if (mount.parameter("fstype") == "btrfs" && (files::lies_in(point, directory) || files::lies_in(directory, point)))
+    if (!files::lies_in(point, directory) && !files::lies_in(directory, point)) continue;
+    const std::string type = file_system_of(mount, review);
+    if (type == "btrfs")
       review.problem("directory", point +
                                       " is on Btrfs, which can lose acknowledged renames, removals and new folders; "
                                       R"(use XFS, ext4 or ZFS, or accept that with "durable": false)");
+    if (type == "auto")
+      review.problem("directory", "this node cannot tell whether the file system for " + point +
+                                      " keeps acknowledged changes; name its type in place of auto");
   }
 }
 

@@ -16,7 +16,7 @@ class SmbServer final : public FileServer {
   bool in_kernel(const ResourceConfig&) const override { return false; }
   CacheRisk cache_risk(const ResourceConfig& resource, CacheSearch& search) const override {
     if (resource.parameter("durable") == "false")
-      return CacheFinding{"Samba acknowledges writes from memory; remove the parameter durable"};
+      return chosen_cache("Samba acknowledges writes from memory; remove the parameter durable");
     return search.of_unflushed(resource.parameter("directory"));
   }
   std::string synchronous_folder(const ResourceConfig& resource) const override {

@@ -19,9 +19,8 @@ void take_sync_settings(const std::string& output, ToolReports& reports) {
 }
 
 CacheRisk set_sync(const std::string& dataset, const char* value, const char* cause) {
-  return CacheFinding{
-      fmt::format("{} {}; run on the node that has it: zfs set sync={} {}", dataset, cause, value, dataset),
-      {"zfs", "set", fmt::format("sync={}", value), dataset}};
+  return {{fmt::format("{} {}; run on the node that has it: zfs set sync={} {}", dataset, cause, value, dataset),
+           {"zfs", "set", fmt::format("sync={}", value), dataset}}};
 }
 
 class ZfsLayer final : public StorageLayer {
@@ -62,17 +61,15 @@ class ZfsLayer final : public StorageLayer {
   CacheRisk cache_risk(const std::string& name, CacheUse use, const ToolReports& reports) const override {
     if (reports.unanswered.contains("zfs/" + name.substr(0, name.find('/'))))
       return unknown_cache(name, "zfs get sync");
-    const bool with_children = use == CacheUse::flushed_tree || use == CacheUse::unflushed_tree;
-    const bool flushes = use == CacheUse::flushed || use == CacheUse::flushed_tree;
-    const std::string own = "zfs/" + name;
-    for (const auto& [location, sync] : reports.cache_settings) {
-      if (with_children ? !contains_location(own, location) : own != location) continue;
-      const std::string dataset = location.substr(location.find('/') + 1);
-      if (flushes && sync == "disabled") return set_sync(dataset, "standard", "ignores flushes");
-      if (!flushes && sync != "always")
-        return set_sync(dataset, "always", with_children ? "keeps changes in memory" : "keeps writes in memory");
-    }
-    return {};
+    auto found = reports.cache_settings.find("zfs/" + name);
+    // A volume's partition is "VOLUME/part1" in a location, and "VOLUME-part1" in a path.
+    if (const std::size_t part = name.rfind("part"); found == reports.cache_settings.end() && part != name.npos)
+      found = reports.cache_settings.find("zfs/" + name.substr(0, part - 1));
+    if (found == reports.cache_settings.end()) return {};
+    const std::string dataset = found->first.substr(found->first.find('/') + 1);
+    if (use == CacheUse::flushed)
+      return found->second == "disabled" ? set_sync(dataset, "standard", "ignores flushes") : CacheRisk();
+    return found->second == "always" ? CacheRisk() : set_sync(dataset, "always", "keeps writes in memory");
   }
 };
 

@@ -12,7 +12,7 @@
 namespace hapair::cli {
 namespace {
 
-// These steps are not marked urgent, because `hapair check` has its own warning for volatile caches.
+// These steps are not marked urgent, because `hapair check` has its own findings for volatile caches.
 void plan_write_caches(const agent::PoolList& pools, Steps& steps) {
   const agent::ToolReports reports = agent::ask_tools(agent::usages_in(pools));
   for (const agent::VolatileCache& cache : agent::find_volatile_caches(pools, reports)) {

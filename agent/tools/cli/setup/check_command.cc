@@ -142,6 +142,7 @@ NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& o
   const agent::ToolReports reports = agent::ask_tools(agent::usages_in(config.pools));
   agent::RuleOptions rule_options{ReviewDepth::node, reports.members, options.expected_files};
   rule_options.repairs = options.repairs;
+  rule_options.caches = reports;
   // hapaird may hang, so it is asked only if its answer matters.
   if (!agent::find_served_storage(config.pools, reports.members).outside.empty())
     rule_options.active_pools = served_pools(config);

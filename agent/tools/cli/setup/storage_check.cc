@@ -41,7 +41,7 @@ CheckFindings check_storage(const agent::AgentConfig& config, const agent::ToolR
     return config.source.remark(fmt::format("pools[{}].resources[{}]", id.pool, id.resource), text);
   };
   CheckFindings found;
-  for (const agent::VolatileCache& cache : agent::find_volatile_caches(config.pools, reports))
+  for (const agent::VolatileCache& cache : agent::tolerated_caches(config.pools, reports))
     found.warnings.push_back(about(cache.resource, cache.text));
   const auto offers_blocks = [](const agent::PoolConfig& pool) { return agent::service_of(pool).serves_blocks; };
   if (std::ranges::none_of(config.pools, offers_blocks)) return found;

@@ -10,6 +10,7 @@
 #include "agent/types/block/backing_disks.h"
 #include "agent/types/iscsi/lio_target.h"
 #include "agent/types/nvme/nvme_target.h"
+#include "agent/types/zfs/dataset_sync.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/port_eviction.h"
 
@@ -26,6 +27,8 @@ std::string parameter(std::string_view name) {
   const char* value = std::getenv(("OCF_RESKEY_" + std::string(name)).c_str());
   return value == nullptr ? "" : value;
 }
+
+bool is_probe() { return std::atoi(parameter("CRM_meta_interval").c_str()) == 0; }
 
 int report(const Outcome& outcome, int failure = kFailed) {
   if (!outcome) std::fprintf(stderr, "ocf-exit-reason:%s\n", escaped(outcome.error()).c_str());
@@ -44,7 +47,7 @@ int monitor(const KernelTarget& target, const std::vector<Disk>& disks) {
   const KernelTarget::State state = target.state();
   if (state == KernelTarget::State::absent) return kNotRunning;
   if (state == KernelTarget::State::partial) return report(std::unexpected("the target is only partly set up"));
-  if (std::atoi(parameter("CRM_meta_interval").c_str()) == 0) return 0;
+  if (is_probe()) return 0;
   if (const Outcome read = read_disks(disks); !read) return report(read);
   wait_while_stuck(target);
   if (const Outcome applied = target.apply(); !applied) return report(applied, kDegraded);
@@ -70,15 +73,34 @@ int act(const std::string& action, const KernelTarget& target, const std::vector
                 kUnimplemented);
 }
 
+// A kernel target flushes only when its client does, so ZFS must not wait for that.
+Outcome keep_writes(const Target& target, files::SyncCaller caller) {
+  std::vector<std::string> devices;
+  for (const Disk& disk : target.disks) {
+    if (target.durable) devices.push_back(disk.device);
+  }
+  return files::ensure_dataset_sync(devices, target.reservation_folder, files::DatasetSync::always, caller);
+}
+
+int act_on_disks(const std::string& action, const KernelTarget& kernel, const Target& target) {
+  if (target.problems.empty() && (action == "start" || action == "reload-agent")) {
+    if (const Outcome kept = keep_writes(target, files::SyncCaller::start); !kept) return report(kept);
+  }
+  const int status = act(action, kernel, target.disks, target.problems);
+  if (action != "monitor" || is_probe() || (status != 0 && status != kDegraded)) return status;
+  const Outcome kept = keep_writes(target, files::SyncCaller::monitor);
+  return kept ? status : report(kept, kDegraded);
+}
+
 int run(const std::string& agent, const std::string& action) {
   if (agent == "free-port") return free_port(action) ? 0 : kFailed;  // for the DRBD agent
   if (agent == "iscsi-target") {
     const Target target = parse_iscsi_target(parameter);
-    return act(action, LioTarget(target), target.disks, target.problems);
+    return act_on_disks(action, LioTarget(target), target);
   }
   if (agent == "nvme-target") {
     const Target target = parse_nvme_target(parameter);
-    return act(action, NvmeSubsystem(target), target.disks, target.problems);
+    return act_on_disks(action, NvmeSubsystem(target), target);
   }
   if (agent == "nvme-port") {
     const NvmePort port = parse_nvme_port(parameter);

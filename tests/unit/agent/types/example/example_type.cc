@@ -16,7 +16,7 @@ class Example final : public ResourceType {
   void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 #endif
   bool in_kernel(const ResourceConfig&) const override { return true; }
-  CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return CacheFinding{"it never flushes"}; }
+  CacheRisk cache_risk(const ResourceConfig&, CacheSearch&) const override { return {{"it never flushes"}}; }
 };
 
 }  // namespace

@@ -1,0 +1,81 @@
+#include "agent/types/zfs/dataset_sync.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include "agent/base/os/run_to_end.h"
+#include "agent/base/os/text.h"
+#include "agent/storage/mount_table.h"
+#include "agent/types/files/settings.h"
+
+namespace hapair::files {
+namespace {
+
+std::vector<std::string> exported_datasets(const std::vector<std::string>& devices, const std::string& folder) {
+  constexpr std::string_view kVolumes = "/dev/zvol/";
+  std::vector<std::string> names;
+  for (const std::string& device : devices) {
+    const std::string path = std::filesystem::path(device).lexically_normal();
+    if (path.starts_with(kVolumes)) names.push_back(path.substr(kVolumes.size()));
+  }
+  for (const agent::MountEntry& mount : folder.empty() ? std::vector<agent::MountEntry>() : agent::read_mount_table()) {
+    if (mount.type == "zfs" && lies_in(mount.point, folder)) names.push_back(mount.source);
+  }
+  std::erase_if(names, [](const std::string& name) { return name.contains('@'); });  // snapshots are read-only
+  return names;
+}
+
+// udev names a volume's partition "VOLUME-part1".
+std::string without_partition(const std::string& name) {
+  constexpr std::string_view kSuffix = "-part";
+  const std::size_t at = name.rfind(kSuffix);
+  return at != std::string::npos && parse_number<unsigned>(name.substr(at + kSuffix.size())) ? name.substr(0, at)
+                                                                                             : name;
+}
+
+std::map<std::string, std::string> sync_values_in(const std::string& output) {
+  std::map<std::string, std::string> values;
+  for (const std::string& line : split_trimmed(output, "\n")) {
+    if (const std::vector<std::string> fields = split_trimmed(line, "\t"); fields.size() == 2)
+      values[fields[0]] = fields[1];
+  }
+  return values;
+}
+
+}  // namespace
+
+std::expected<void, std::string> ensure_dataset_sync(const std::vector<std::string>& devices, const std::string& folder,
+                                                     DatasetSync least, SyncCaller caller) {
+  const std::vector<std::string> names = exported_datasets(devices, folder);
+  if (names.empty() || least == DatasetSync::any) return {};
+  // hapaird ends a start at its own timeout.
+  const Duration limit = caller == SyncCaller::monitor ? std::chrono::seconds(4) : std::chrono::hours(1);
+  const auto failure = [](const agent::ProcessResult& ran, const std::string& what) {
+    using Result = std::expected<void, std::string>;
+    if (ran.end == agent::ProcessResult::End::timed_out) return Result();
+    return Result(std::unexpect, "cannot make " + what + " keep acknowledged writes: " + objection_of(ran, "zfs"));
+  };
+  std::vector<std::string> query{"zfs", "get", "-H", "-o", "name,value", "--", "sync"};
+  for (const std::string& name : names) {
+    query.push_back(name);
+    if (without_partition(name) != name) query.push_back(without_partition(name));
+  }
+  // It fails for a partition's name, but still lists the others.
+  const agent::ProcessResult listed = agent::run_attached(query, limit);
+  const std::map<std::string, std::string> values = sync_values_in(listed.out);
+  std::vector<std::string> change;
+  for (const std::string& name : names) {
+    const auto found = values.contains(name) ? values.find(name) : values.find(without_partition(name));
+    if (found == values.end()) return failure(listed, name);
+    const bool suffices = found->second == "always" || (found->second == "standard" && least == DatasetSync::standard);
+    if (!suffices && std::ranges::count(change, found->first) == 0) change.push_back(found->first);
+  }
+  if (change.empty()) return {};
+  const std::string first = change.front();
+  change.insert(change.begin(), {"zfs", "set", least == DatasetSync::always ? "sync=always" : "sync=standard"});
+  const agent::ProcessResult set = agent::run_attached(change, limit);
+  if (set.succeeded()) return {};
+  return failure(set, first);
+}
+
+}  // namespace hapair::files
