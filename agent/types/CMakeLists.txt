@@ -29,7 +29,7 @@ hapair_library(hapair_agent_files UNITY
   SOURCES files/child.cc files/client_host.cc files/name_relay.cc files/saved_answers.cc files/settings.cc
           nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc nfs/nfs_versions.cc
           smb/included_shares.cc smb/samba_config.cc smb/samba_rules.cc smb/share_folders.cc smb/smb_include.cc smb/smb_settings.cc
-          zfs/dataset_sync.cc
+          smb/include_rules.cc smb/samba_access.cc smb/samba_sections.cc zfs/dataset_sync.cc
   LINKS fmt::fmt hapair_agent_mounts hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)

@@ -12,8 +12,8 @@ namespace hapair::files {
 
 class Child {
  public:
-  // Starts it, so that several can run at once.
-  explicit Child(std::vector<std::string> words);
+  // Starts it, so that several can run at once. `input` is the descriptor of its standard input, if it has one.
+  explicit Child(std::vector<std::string> words, int input = -1);
   // Its output, or why it has failed. For a daemon, this returns once it has gone into the background.
   std::expected<std::string, std::string> wait();
   // Kills it if it does not end in time, and then returns false. Call wait() afterwards.

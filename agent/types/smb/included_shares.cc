@@ -1,34 +1,13 @@
 #include "agent/types/smb/included_shares.h"
 
 #include <fmt/core.h>
-#include <algorithm>
 #include <filesystem>
-#include <map>
 #include <sstream>
 #include "agent/base/os/text.h"
 #include "ccm/base/fd.h"
 
 namespace hapair::files {
 namespace {
-
-struct ParsedSection {
-  std::string name;
-  std::map<std::string, std::string> values;  // by setting_in()'s name
-};
-
-// testparm prints [global] first, and leaves out what a share inherits from it.
-std::vector<ParsedSection> parsed_sections(const std::string& parsed) {
-  std::vector<ParsedSection> sections;
-  for (const std::string& line : split_trimmed(parsed.substr(parsed.find("\n[global]\n") + 1), "\n")) {
-    if (line.starts_with('[') && line.ends_with(']')) {
-      sections.push_back(sections.empty() ? ParsedSection() : sections.front());
-      sections.back().name = line.substr(1, line.size() - 2);
-    } else if (auto [name, value] = setting_in(line); !sections.empty()) {
-      sections.back().values[name] = std::move(value);
-    }
-  }
-  return sections;
-}
 
 // Samba reads a relative path from the root.
 std::string fixed_folder(const std::string& path) {
@@ -44,10 +23,9 @@ std::string fixed_folder(const std::string& path) {
 
 std::vector<IncludedShare> included_shares(const SmbServer& server, const SmbInclude& include) {
   std::vector<IncludedShare> shares;
-  for (auto& [name, values] : parsed_sections(include.parsed)) {
+  for (auto& [name, lines, values] : effective_sections(include.parsed)) {
     const std::string title = in_lower_case(name);
-    const bool is_own =
-        std::ranges::count(server.shares, title, [](const SmbShare& each) { return in_lower_case(each.name); }) > 0;
+    const bool is_own = own_share(server, name) != nullptr;
     const std::string path = values["path"];
     const bool has_files = (!path.empty() || title == "homes") && values["available"] != "No" &&
                            values["printable"] != "Yes" && values["msdfsproxy"].empty();

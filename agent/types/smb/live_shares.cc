@@ -1,52 +1,125 @@
 #include "agent/types/smb/live_shares.h"
 
+#include <algorithm>
+#include <chrono>
+#include <initializer_list>
 #include <map>
+#include <tuple>
+#include "agent/base/os/text.h"
+#include "agent/types/smb/samba_access.h"
 #include "agent/types/smb/samba_config.h"
+#include "agent/types/smb/samba_sections.h"
 
 namespace hapair::files {
 namespace {
 
-struct Section {
-  std::string lines;
-  std::string rights;  // the lines that decide what its open files allow
-};
-
-std::map<std::string, Section> sections_in(const std::string& text) {
-  std::map<std::string, Section> sections;
-  std::string name;
-  for (const std::string& line : entries_of(text)) {
-    if (line.starts_with('[') && line.ends_with(']')) name = line.substr(1, line.size() - 2);
-    sections[name].lines += line + "\n";
-    if (line.starts_with("path") || line.starts_with("read only") || line.starts_with("write list") ||
-        line.starts_with("available"))
-      sections[name].rights += line + "\n";
-  }
-  return sections;
+std::string testparm_output(std::vector<std::string> words, Changes& changes) {
+  words.insert(words.begin(), {"testparm", "--suppress-prompt", "--skip-logic-checks"});
+  Child testparm(std::move(words));
+  const auto ran = testparm.wait();
+  if (!testparm.output().contains("\n[global]\n")) changes.fail(ran ? "testparm prints no settings" : ran.error());
+  return testparm.output();
 }
 
-void disconnect_refused_hosts(const Settings& settings) {
+// The words of each line of a table of smbstatus.
+std::vector<std::vector<std::string>> status_rows(const char* table, Changes& changes) {
+  Child smbstatus({"smbstatus", "--numeric", table});
+  std::ignore = smbstatus.ends_within(std::chrono::seconds(8));
+  changes.wait(smbstatus);
+  std::vector<std::vector<std::string>> rows;
+  for (const std::string& line : split_trimmed(smbstatus.output(), "\n")) rows.push_back(split_trimmed(line, " \t"));
+  std::erase_if(rows, [](const std::vector<std::string>& row) { return row.size() < 2; });
+  return rows;
+}
+
+// By the client's address, the processes that serve it. A client that has not logged in yet counts too.
+std::map<std::string, std::set<std::string>> connected_hosts(Changes& changes) {
   constexpr std::size_t kPeerColumn = 3;
-  std::vector<std::string> peers;
-  const std::string table = Child({"ss", "-Htn", "state", "established", "sport = :445"}).wait().value_or("");
-  for (const std::string& line : entries_of(table)) {
-    if (const std::vector<std::string> words = split_trimmed(line, " \t"); words.size() > kPeerColumn)
-      peers.push_back(words[kPeerColumn].substr(0, words[kPeerColumn].rfind(':')));
+  Child sockets({"ss", "-Htnp", "state", "established", "sport = :445"});
+  changes.wait(sockets);
+  std::map<std::string, std::set<std::string>> hosts;
+  for (const std::string& line : entries_of(sockets.output())) {
+    const std::vector<std::string> words = split_trimmed(line, " \t");
+    if (words.size() <= kPeerColumn) continue;
+    const auto host = parse_client_host(words[kPeerColumn].substr(0, words[kPeerColumn].rfind(':')));
+    if (!host) continue;
+    std::set<std::string>& processes = hosts[host->text];
+    for (const std::string& field : split_trimmed(line, ",")) {
+      if (field.starts_with("pid=")) processes.insert(field.substr(field.find('=') + 1));
+    }
   }
-  for (const std::string& peer : entries_of(refused_addresses(settings, peers)))
-    Changes().run({"smbcontrol", "smbd", "kill-client-ip", peer});
+  return hosts;
+}
+
+// A share of [homes] has the name of its user.
+void send_to_shares(const std::string& process, const char* message, const std::vector<std::string>& names,
+                    const SambaSections& applied, Changes& changes) {
+  std::set<std::string> shares(names.begin(), names.end());
+  if (std::ranges::any_of(names, [](const std::string& name) { return is_same_section(name, "homes"); })) {
+    for (const std::vector<std::string>& row : status_rows("--shares", changes)) {
+      if (parse_number<unsigned>(row[1]) && row[0] != "IPC$" && find_section(applied, row[0]) == nullptr)
+        shares.insert(row[0]);
+    }
+  }
+  for (const std::string& name : shares) changes.run({"smbcontrol", process, message, "--", name});
+}
+
+// An included file may have any list that Samba knows, also for one share, so Samba judges each client.
+void apply_included_hosts(const std::string& file, const SambaSections& wanted, Changes& changes) {
+  const bool uses_names = wanted.front().value("hostnamelookups") == "Yes";
+  for (const auto& [address, processes] : connected_hosts(changes)) {
+    const std::string name = uses_names ? reverse_name(address) : "";
+    const std::string answer = testparm_output({file, name.empty() ? address : name, address}, changes);
+    if (!changes.ok()) return;
+    std::vector<std::string> denied;
+    for (const std::string& line : split_trimmed(answer, "\n")) {
+      constexpr std::string_view kBeforeShare = ") to ";
+      if (const std::size_t begin = line.find("Deny connection from "); begin != std::string::npos)
+        denied.push_back(line.substr(line.find(kBeforeShare, begin) + kBeforeShare.size()));
+    }
+    if (!denied.empty() && !answer.contains("Allow connection from ")) {
+      changes.run({"smbcontrol", "smbd", "kill-client-ip", address});
+      continue;
+    }
+    for (const std::string& process : processes) {
+      Changes unless_ended;
+      send_to_shares(process, "close-share", denied, wanted, unless_ended);
+    }
+  }
+}
+
+void apply_clients(const Settings& settings, Changes& changes) {
+  std::vector<std::string> addresses;
+  for (const auto& [address, processes] : connected_hosts(changes)) addresses.push_back(address);
+  for (const std::string& address : entries_of(refused_addresses(settings, addresses)))
+    changes.run({"smbcontrol", "smbd", "kill-client-ip", address});
+}
+
+bool differ_in(const SambaSection& one, const SambaSection& other, std::initializer_list<const char*> names) {
+  return std::ranges::any_of(names, [&](const char* name) { return one.value(name) != other.value(name); });
+}
+
+// smbd compares the lists with the forced user, and notices a lost right to write only through the read list.
+bool can_be_rechecked(const SambaSection& old, const SambaSection& next) {
+  return next.value("forceuser").empty() && next.value("forcegroup").empty() &&
+         (next.value("readlist") == kEveryUser || !differ_in(old, next, {"readonly", "writelist"}));
 }
 
 }  // namespace
 
 ShareChanges share_changes(const std::string& applied, const std::string& wanted) {
   ShareChanges changes;
-  std::map<std::string, Section> next = sections_in(wanted);
-  for (const auto& [name, old] : sections_in(applied)) {
-    if (old.lines == next[name].lines) continue;
-    if (name == "global") {
-      changes.global = true;
-    } else {
-      (old.rights == next[name].rights ? changes.rechecked : changes.closed).push_back(name);
+  const SambaSections sections = effective_sections(wanted);
+  for (const SambaSection& old : effective_sections(applied)) {
+    const SambaSection* next = find_section(sections, old.name);
+    changes.hosts |= next != nullptr && differ_in(old, *next, {"hostsallow", "hostsdeny", "hostnamelookups"});
+    if (old.is_global()) continue;
+    if (next == nullptr || differ_in(old, *next,
+                                     {"path", "available", "forceuser", "forcegroup", "adminusers", "guestok",
+                                      "guestonly", "vetofiles", "followsymlinks", "widelinks", "serversmbencrypt"})) {
+      changes.closed.push_back(old.name);
+    } else if (differ_in(old, *next, {"validusers", "invalidusers", "readonly", "readlist", "writelist"})) {
+      (can_be_rechecked(old, *next) ? changes.rechecked : changes.closed).push_back(old.name);
     }
   }
   return changes;
@@ -54,11 +127,22 @@ ShareChanges share_changes(const std::string& applied, const std::string& wanted
 
 void reload_samba(const Settings& settings, const std::string& applied, const std::string& wanted, Changes& changes) {
   changes.run({"smbcontrol", "smbd", "reload-config"});
-  const ShareChanges changed = share_changes(applied, wanted);
-  if (changed.global) disconnect_refused_hosts(settings);
-  for (const std::string& name : changed.closed) changes.run({"smbcontrol", "smbd", "close-share", "--", name});
-  for (const std::string& name : changed.rechecked)
-    changes.run({"smbcontrol", "smbd", "close-denied-share", "--", name});
+  const std::string before = testparm_output({applied}, changes);
+  const std::string after = testparm_output({wanted}, changes);
+  if (!changes.ok()) return;
+  const ShareChanges changed = share_changes(before, after);
+  send_to_shares("smbd", "close-share", changed.closed, effective_sections(before), changes);
+  send_to_shares("smbd", "close-denied-share", changed.rechecked, effective_sections(before), changes);
+  if (changed.hosts && settings("include").empty()) apply_clients(settings, changes);
+  if (changed.hosts && !settings("include").empty()) apply_included_hosts(wanted, effective_sections(after), changes);
+}
+
+void disconnect_users(const std::set<std::string>& users, Changes& changes) {
+  if (users.empty()) return;
+  for (const std::vector<std::string>& row : status_rows("--processes", changes)) {
+    // It fails if the process has ended meanwhile.
+    if (parse_number<unsigned>(row[0]) && users.contains(row[1])) Changes().run({"smbcontrol", row[0], "shutdown"});
+  }
 }
 
 }  // namespace hapair::files

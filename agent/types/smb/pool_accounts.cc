@@ -74,9 +74,13 @@ std::expected<void, std::string> PoolAccounts::add(const std::string& user, cons
   if (next_id() + groups.size() > kLastAccountId) return std::unexpected("the pool has too many accounts");
   users_.try_emplace(user, next_id());
   if (groups.empty()) return {};
-  for (auto& [name, group] : groups_) group.members.erase(user);
+  leave_groups(user);
   for (const std::string& name : groups) groups_.try_emplace(name, Group{next_id()}).first->second.members.insert(user);
   return {};
+}
+
+void PoolAccounts::leave_groups(const std::string& user) {
+  for (auto& [name, group] : groups_) group.members.erase(user);
 }
 
 std::string PoolAccounts::passwd_with(const std::string& node_file) const {

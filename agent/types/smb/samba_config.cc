@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include "agent/base/os/text.h"
+#include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/samba_rules.h"
 #include "agent/types/smb/smb_settings.h"
 #include "ccm/base/join.h"
@@ -39,16 +40,13 @@ idmap config {1} : backend = {2}
 idmap config {1} : range = {3}
 )";
 
-// 127.0.0.1 keeps the list from being empty, which would admit anyone.
-std::string hosts_setting(const SmbServer& server, std::string& remarks) {
-  constexpr const char* kAnyone = "hosts allow =\n";  // a reload keeps a setting that is left out
-  if (server.clients.empty()) return kAnyone;
+// Empty for any host. 127.0.0.1 keeps the list from being empty if no name resolves.
+std::string admitted_hosts(const SmbServer& server, std::string& remarks) {
+  if (server.clients.empty()) return {};
   std::string hosts = "127.0.0.1";
-  bool needs_names = false;
   for (const ClientHost& client : server.clients) {
-    if (client.kind == ClientHost::Kind::anyone) return kAnyone;
+    if (client.kind == ClientHost::Kind::anyone) return {};
     const bool wildcard = client.kind == ClientHost::Kind::wildcard;
-    needs_names |= wildcard;
     if (client.kind != ClientHost::Kind::name) {
       hosts += " " + client.text.substr(wildcard ? 1 : 0);
     } else if (const auto addresses = addresses_of(client.text)) {
@@ -58,8 +56,27 @@ std::string hosts_setting(const SmbServer& server, std::string& remarks) {
                              client.text, addresses.error());
     }
   }
+  return hosts;
+}
+
+std::string hosts_setting(const SmbServer& server, const std::string& hosts) {
+  if (hosts.empty()) return "hosts allow =\n";  // a reload keeps a setting that is left out
+  const bool needs_names = std::ranges::count(server.clients, ClientHost::Kind::wildcard, &ClientHost::kind) > 0;
   return fmt::format("hosts allow = {}\nhostname lookups = {}\n", hosts, needs_names ? "yes" : "no");
 }
+
+bool admits(const ClientHost& client, const ClientHost& address) {
+  if (client.kind == ClientHost::Kind::wildcard) return reverse_name(address.text).ends_with(client.text.substr(1));
+  if (client.kind != ClientHost::Kind::name) return hosts_overlap(client, address);
+  return std::ranges::count(addresses_of(client.text).value_or(std::vector<std::string>()), address.text) > 0;
+}
+
+std::string share_section(const SmbShare& share, const std::string& directory) {
+  return fmt::format("[{}]\npath = {}/{}\nread only = {}\nbrowseable = {}\n", share.name, directory, share.folder,
+                     share.read_only ? "yes" : "no", share.hidden ? "no" : "yes");
+}
+
+}  // namespace
 
 std::string reverse_name(const std::string& address) {
   addrinfo hints{};
@@ -72,28 +89,8 @@ std::string reverse_name(const std::string& address) {
   return in_lower_case(name.data());
 }
 
-bool admits(const ClientHost& client, const ClientHost& address) {
-  if (client.kind == ClientHost::Kind::wildcard) return reverse_name(address.text).ends_with(client.text.substr(1));
-  if (client.kind != ClientHost::Kind::name) return hosts_overlap(client, address);
-  return std::ranges::count(addresses_of(client.text).value_or(std::vector<std::string>()), address.text) > 0;
-}
-
-std::string name_list(const char* setting, const std::vector<std::string>& names) {
-  return names.empty() ? "" : fmt::format("{} = \"{}\"\n", setting, joined(names, "\" \""));
-}
-
-std::string share_section(const SmbShare& share, const std::string& directory) {
-  std::vector<std::string> admitted = share.users;
-  if (!admitted.empty()) admitted.insert(admitted.end(), share.writers.begin(), share.writers.end());
-  return fmt::format("[{}]\npath = {}/{}\nread only = {}\nbrowseable = {}\n{}{}", share.name, directory, share.folder,
-                     share.read_only ? "yes" : "no", share.hidden ? "no" : "yes", name_list("valid users", admitted),
-                     share.writers.empty() ? "write list =\n" : name_list("write list", share.writers));
-}
-
-}  // namespace
-
 std::expected<std::string, std::string> samba_config(const Settings& settings, const SmbInclude& include,
-                                                     const KnownFolders& known) {
+                                                     const KnownFolders& known, const std::string& strangers) {
   const SmbServer server = parse_smb_server(settings);
   std::string remarks;
   for (const SettingProblem& problem : server.problems) {
@@ -105,12 +102,16 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
   text += server.realm.empty()
               ? "security = user\n"
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
-  text += hosts_setting(server, remarks);
-  const IncludeOverrides overrides = overrides_of_include(server, include);
-  if (!server.include.empty()) text += include.text + overrides.global;
-  if (!overrides.warning.empty()) remarks += "# unresolved: " + overrides.warning + "\n";
+  const std::string hosts = admitted_hosts(server, remarks);
+  text += hosts_setting(server, hosts);
+  const SambaAccess access(effective_sections(include.parsed), !has_unseen_settings(written_sections(include.text)),
+                           strangers);
+  const IncludeOverrides overrides = overrides_of_include(server, include, access);
+  if (!server.include.empty()) text += include.text + overrides.global + access.of_server(hosts);
   const std::string given = settings("directory");
   const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
+  for (const std::string& sentence : refused_settings(server, directory, include.text))
+    remarks += "# unresolved: include: " + sentence + "\n";
   const mode_t mask = ::umask(0);
   for (const SmbShare& share : server.shares) {
     if (const auto provided = provide_share_folder(directory, share, known); !provided) {
@@ -121,7 +122,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
       if (!server.include.empty()) text += "[" + share.name + "]\navailable = no\n";
     } else {
       // Samba disables a share that the included file has extended, because that section has no path.
-      text += share_section(share, directory) + (server.include.empty() ? "" : "available = yes\n");
+      text += share_section(share, directory) + access.of_own_share(share) + (server.include.empty() ? "" : "available = yes\n");
     }
   }
   ::umask(mask);

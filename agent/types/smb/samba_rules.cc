@@ -2,9 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include <array>
 #include <vector>
-#include "agent/base/os/text.h"
 #include "ccm/base/join.h"
 
 namespace hapair::files {
@@ -28,88 +26,66 @@ std::string durability_settings(bool durable) {
 }
 
 // hapair's come last, because the others store their data through them.
-std::string module_setting(const SmbServer& server, const std::string& given) {
-  std::vector<std::string> own{"acl_xattr", "syncops"};
+std::string module_setting(const SmbServer& server, const std::string& given, bool windows_acls) {
+  std::vector<std::string> modules = split_trimmed(given, " ,\t");
+  std::vector<std::string> own{"syncops"};
+  if (windows_acls || std::ranges::count(modules, "acl_xattr") > 0) own.insert(own.begin(), "acl_xattr");
   if (server.macs) own.insert(own.begin(), {"fruit", "streams_xattr"});
   if (server.persistent_handles) own.emplace_back("fileid");
-  std::vector<std::string> modules = split_trimmed(given, " ,\t");
   std::erase_if(modules, [&own](const std::string& name) { return std::ranges::count(own, name) > 0; });
   modules.insert(modules.end(), own.begin(), own.end());
   return "vfs objects = " + joined(modules, " ") + "\n";
 }
 
-struct IncludedSection {
-  std::string title;
-  std::string modules{};
-  std::string module_options{};  // whole lines
-};
-
-// testparm prints [global] first, and leaves out what a share inherits from it.
-std::vector<IncludedSection> sections_in(const std::string& included) {
-  constexpr std::string_view kModules = "vfs objects =";
-  std::vector<IncludedSection> sections{{"[global]"}};
-  for (const std::string& line : split_trimmed(included, "\n")) {
-    if (line.starts_with('[') && line.ends_with(']')) {
-      if (line != "[global]") sections.push_back({line, sections.front().modules});
-      continue;
-    }
-    if (line.starts_with(kModules)) sections.back().modules = line.substr(kModules.size());
-    if (line.contains(" =") && line.find(':') < line.find('=')) sections.back().module_options += line + "\n";
-  }
-  return sections;
+// The module acl_xattr turns on `inherit acls` and `dos filemode`. A new file then gets the rights of its folder,
+// whatever these settings say.
+bool decides_modes(const std::pair<const std::string, std::string>& setting) {
+  const auto& [name, value] = setting;
+  if (name == "inheritpermissions") return !is_off(value);
+  if (name == "inheritacls" || name == "dosfilemode") return is_off(value);
+  return is_one_of(name, {"createmask", "createmode", "directorymask", "directorymode", "forcecreatemode",
+                          "forcedirectorymode"});
 }
 
-std::string include_warning(const SmbServer& server, const std::string& text) {
-  constexpr std::array<std::string_view, 9> kOwnSettings{"path",      "readonly",   "writeable", "writable", "writeok",
-                                                         "writelist", "browseable", "browsable", "available"};
-  constexpr std::array<std::string_view, 4> kNo{"no", "false", "off", "0"};
-  std::string own_share;
-  for (const std::string& line : split_trimmed(text, "\n")) {
-    if (line.starts_with('[')) {
-      const auto share = std::ranges::find(server.shares, in_lower_case(line),
-                                           [](const SmbShare& each) { return in_lower_case("[" + each.name + "]"); });
-      own_share = share == server.shares.end() ? "" : share->name;
-    }
-    const auto [name, value] = setting_in(line);
-    if (!own_share.empty() && std::ranges::count(kOwnSettings, name) > 0)
-      return fmt::format("include: {} has no effect on the share {}; change it with hapair share", shown(line),
-                         own_share);
-    if (name == "bindinterfacesonly" && std::ranges::count(kNo, in_lower_case(value)) == 0)
-      return fmt::format("include: {} has no effect, because the server has only the pool's addresses; remove it",
-                         shown(line));
-    if (server.durable && name == "include" && value.contains('%'))
-      return fmt::format("include: hapair cannot check {}, whose shares may lose writes; name each file", shown(value));
+// hapair adds them only to its own shares, which the global section stands for. testparm would hide a default value.
+bool gets_windows_acls(const SmbServer& server, const SambaSections& written, const SambaSection& share) {
+  const auto names_it = [&share](const auto& each) { return is_same_section(each.name, share.name); };
+  return (share.is_global() || own_share(server, share.name) != nullptr) &&
+         std::ranges::none_of(written, [&names_it](const SambaSection& section) {
+           return (section.is_global() || names_it(section)) && std::ranges::any_of(section.values, decides_modes);
+         });
+}
+
+std::string module_options(const SambaSection& section) {
+  std::string text;
+  for (const std::string& line : section.lines) {
+    if (line.find(':') < line.find('=')) text += line + "\n";
   }
-  return {};
+  return text;
 }
 
 }  // namespace
 
-std::pair<std::string, std::string> setting_in(const std::string& line) {
-  const std::size_t equals = line.find('=');
-  if (equals == std::string::npos) return {};
-  return {in_lower_case(joined(split_trimmed(line.substr(0, equals), " \t"), "")),
-          std::string(trimmed(std::string_view(line).substr(equals + 1)))};
-}
-
 std::string required_settings(const SmbServer& server) {
-  return durability_settings(server.durable) + module_setting(server, "") +
+  return durability_settings(server.durable) + module_setting(server, "", true) +
          (server.persistent_handles ? kPersistentHandles : "durable handles = no\n") +
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
 }
 
 // Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated.
-IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include) {
+IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include, const SambaAccess& access) {
   IncludeOverrides overrides;
-  overrides.warning = include_warning(server, include.text);
-  for (const IncludedSection& section : sections_in(include.parsed)) {
-    const std::string required = module_setting(server, section.modules) +
-                                 (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
-    if (overrides.global.empty()) {
+  const SambaSections written = written_sections(include.text);
+  for (const SambaSection& section : effective_sections(include.parsed)) {
+    const std::string required =
+        module_setting(server, section.value("vfsobjects"), gets_windows_acls(server, written, section)) +
+        (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
+    if (section.is_global()) {
       // smbd binds only at its start, which comes before the pool's addresses exist.
-      overrides.global = section.title + "\nbind interfaces only = no\n" + required;
+      overrides.global = "[global]\nbind interfaces only = no\n" + required;
     } else {
-      overrides.shares += section.title + "\n" + section.module_options + required;
+      overrides.shares += "[" + section.name + "]\n" + module_options(section) + required +
+                          (own_share(server, section.name) != nullptr ? "" : access.of_included_share(section));
     }
   }
   return overrides;

@@ -2,16 +2,13 @@
 #pragma once
 
 #include <string>
-#include <utility>
+#include "agent/types/smb/samba_access.h"
 #include "agent/types/smb/smb_settings.h"
 
 namespace hapair::files {
 
 // For the section [global], before any included file.
 std::string required_settings(const SmbServer& server);
-
-// A line's name, in lower case and without spaces, and its value. Both are empty if it is no setting.
-std::pair<std::string, std::string> setting_in(const std::string& line);
 
 struct SmbInclude {
   std::string text;
@@ -21,8 +18,7 @@ struct SmbInclude {
 struct IncludeOverrides {
   std::string global;  // follows the included file
   std::string shares;  // follows hapair's own shares, which that file may extend
-  std::string warning;
 };
-IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include);
+IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include, const SambaAccess& access);
 
 }  // namespace hapair::files

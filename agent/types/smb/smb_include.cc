@@ -11,7 +11,14 @@
 namespace hapair::files {
 namespace {
 
-// Without comments, and with the files that it includes in their places. Like Samba, it skips a missing one.
+// The server has its own /etc/samba.
+bool can_be_expanded(const std::string& path) {
+  std::error_code ignored;
+  return path.starts_with('/') && !path.contains('%') && !lies_in(path, "/etc/samba") &&
+         std::filesystem::is_regular_file(path, ignored);
+}
+
+// Without comments, and with the files that it includes in their places. The line stays for one that the server cannot read.
 std::expected<std::string, std::string> expanded(const std::string& path, int depth) {
   constexpr int kDeepest = 10;
   constexpr std::size_t kLargestBytes = std::size_t{256} << 20U;
@@ -21,7 +28,7 @@ std::expected<std::string, std::string> expanded(const std::string& path, int de
   for (const std::string& line : split_trimmed(read_file(path, kLargestBytes).value_or(""), "\n")) {
     if (!is_continued && (line.starts_with('#') || line.starts_with(';'))) continue;
     const auto [name, value] = setting_in(line);
-    if (is_continued || name != "include" || !value.starts_with('/') || value.contains('%')) {
+    if (is_continued || name != "include" || !can_be_expanded(value)) {
       text += line + "\n";
     } else if (const auto nested = expanded(value, depth + 1)) {
       text += *nested;

@@ -13,11 +13,13 @@
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
 #include "agent/types/files/state_folder.h"
+#include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/live_shares.h"
 #include "agent/types/smb/samba_config.h"
 #include "agent/types/smb/smb_include.h"
 #include "agent/types/smb/smb_users.h"
+#include "ccm/base/join.h"
 #include "ccm/base/replace_file.h"
 
 namespace hapair::files {
@@ -25,6 +27,8 @@ namespace {
 
 constexpr const char* kSambaConfig = "/etc/samba/smb.conf";
 constexpr const char* kNodeSettings = "/etc/samba/node.conf";
+// The configuration that connected clients may still have. It exists only until they have been checked.
+constexpr const char* kPreviousConfig = "/etc/samba/previous.conf";
 constexpr const char* kStartedMark = "/run/hapair/started";
 
 // Reading the table of sockets would take longer than the rest of a monitor.
@@ -117,7 +121,9 @@ class SambaServer final : public PoolServer {
       if (content_of(file) != text) Changes().check(replace_file(file, text, Durability::until_reboot));
     };
     if (users_ && users_->complete) save(context_.namespaces.accounts_file(), users_->node_accounts);
-    if (is_applied_) save(included_shares_file(context_.settings("netns")), included_shares_text(included_shares_));
+    if (!is_applied_) return;
+    save(included_shares_file(context_.settings("netns")), included_shares_text(included_shares_));
+    save(refused_settings_file(context_.settings("netns")), joined(refused_settings_, "\n"));
   }
 
   // A domain member that has not joined yet starts without its daemons, so that it can be joined. The paths of Samba's
@@ -139,10 +145,10 @@ class SambaServer final : public PoolServer {
     if (!changes.ok()) return result_of(changes.problem());
     Changes accounts;  // the monitor reports its problem
     keep_accounts(accounts);
+    write_node_settings(changes);
     const auto wanted = wanted_config();
     if (!wanted) return result_of(wanted.error());
     changes.check(replace_file(kSambaConfig, *wanted, Durability::until_reboot, 0644));
-    write_node_settings(changes);
     if (changes.ok()) std::ignore = record_shares();  // the monitor tries again
     if (is_ready_to_serve()) start_daemons(changes);
     return result_of(changes.problem());
@@ -155,7 +161,7 @@ class SambaServer final : public PoolServer {
     const auto wanted = wanted_config();
     changes.check(wanted);
     if (changes.ok()) changes.fail(new_refusal(content_of(kSambaConfig), *wanted));
-    if (changes.ok() && *wanted != content_of(kSambaConfig)) apply(*wanted, changes);
+    if (changes.ok() && !has_applied(*wanted)) apply(*wanted, changes);
     if (changes.ok()) std::ignore = record_shares();
     return result_of(changes.problem());
   }
@@ -169,14 +175,14 @@ class SambaServer final : public PoolServer {
     confine_state(places_, upkeep);
     context_.names.use_relay(processes_.contains(kRelayName), upkeep);
     keep_accounts(upkeep);
-    const auto wanted = wanted_config();
-    if (!wanted) return {OcfCode::degraded, wanted.error()};
     if (!record_users())
-      upkeep.fail("the users' IDs cannot be recorded, because pdbedit fails or a user database is slow");
+      upkeep.fail("the users cannot be checked, because pdbedit or smbstatus fails, or a user database is slow");
     Changes changes;
     const bool users_changed = write_node_settings(changes);
     if (users_changed) Changes().run({"net", "cache", "flush"});  // Samba remembers a user's old ID
-    if (users_changed || *wanted != content_of(kSambaConfig)) apply(*wanted, changes);
+    const auto wanted = wanted_config();
+    if (!wanted) return {OcfCode::degraded, wanted.error()};
+    if (users_changed || !has_applied(*wanted)) apply(*wanted, changes);
     if (!path_exists(kStartedMark)) {
       if (!is_ready_to_serve()) return {OcfCode::degraded, join_advice()};
       start_daemons(changes);
@@ -220,11 +226,13 @@ class SambaServer final : public PoolServer {
   [[nodiscard]] std::string folder_file() const { return places_.state + "/folders"; }
   [[nodiscard]] KnownFolders known_folders() const { return split_trimmed(content_of(folder_file()), "\n"); }
 
-  // Also finds the included shares.
+  // Also finds the included shares and the refused settings.
   [[nodiscard]] std::expected<std::string, std::string> wanted_config() {
     const auto include = included();
     if (!include) return std::unexpected(include.error());
-    included_shares_ = included_shares(parse_smb_server(context_.settings), *include);
+    const SmbServer server = parse_smb_server(context_.settings);
+    refused_settings_ = refused_settings(server, places_.directory, include->text);
+    included_shares_ = included_shares(server, *include);
     for (IncludedShare& share : included_shares_) {
       std::error_code error;
       if (std::string real = std::filesystem::weakly_canonical(share.folder, error); !error && !share.folder.empty())
@@ -232,7 +240,7 @@ class SambaServer final : public PoolServer {
     }
     return samba_config(
         [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); },
-        *include, known_folders());
+        *include, known_folders(), written_sections(content_of(kNodeSettings)).front().value("invalidusers"));
   }
 
   // Call once the server has wanted_config().
@@ -244,10 +252,17 @@ class SambaServer final : public PoolServer {
     return replace_entry(folder_file(), text, Durability::on_disk);
   }
 
+  [[nodiscard]] static bool has_applied(const std::string& wanted) {
+    return wanted == content_of(kSambaConfig) && !path_exists(kPreviousConfig);
+  }
+
+  // If this is interrupted, the next monitor completes it.
   void apply(const std::string& wanted, Changes& changes) const {
-    const std::string applied = content_of(kSambaConfig);
-    changes.check(replace_file(kSambaConfig, wanted, Durability::until_reboot, 0644));
-    if (path_exists(kStartedMark)) reload_samba(context_.settings, applied, wanted, changes);
+    if (!path_exists(kPreviousConfig))
+      changes.check(replace_file(kPreviousConfig, content_of(kSambaConfig), Durability::until_reboot, 0644));
+    if (changes.ok()) changes.check(replace_file(kSambaConfig, wanted, Durability::until_reboot, 0644));
+    if (path_exists(kStartedMark)) reload_samba(context_.settings, kPreviousConfig, kSambaConfig, changes);
+    if (changes.ok()) ::unlink(kPreviousConfig);
   }
 
   // Returns whether they have changed. An empty list is written too, because a reload keeps a setting that is left out.
@@ -315,6 +330,7 @@ class SambaServer final : public PoolServer {
   std::multimap<std::string, pid_t> processes_;  // as missing_daemon() has found them
   std::optional<UserCheck> users_;
   std::vector<IncludedShare> included_shares_;
+  std::vector<std::string> refused_settings_;
   bool is_applied_ = false;  // the server has those shares
 };
 

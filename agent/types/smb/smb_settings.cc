@@ -23,14 +23,6 @@ std::string in_capitals(std::string text) {
   return text;
 }
 
-// Samba also ignores the case of letters outside ASCII.
-std::u32string case_folded(const std::string& text) {
-  static const locale_t kUnicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  std::u32string folded = std::filesystem::path(in_capitals(text)).u32string();
-  for (char32_t& c : folded) c = kUnicode == nullptr ? c : ::towupper_l(c, kUnicode);
-  return folded;
-}
-
 // Samba expands % in every value, continues a line after a backslash, and reads several blanks as one.
 bool is_plain_for_samba(const std::string& text, std::string_view forbidden) {
   return !text.empty() && escaped(text) == text && text.find_first_of("%\"") == std::string::npos &&
@@ -166,6 +158,13 @@ bool is_id_range(const std::string& range) {
 }
 
 }  // namespace
+
+std::u32string case_folded(const std::string& text) {
+  static const locale_t kUnicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  std::u32string folded = std::filesystem::path(in_capitals(text)).u32string();
+  for (char32_t& c : folded) c = kUnicode == nullptr ? c : ::towupper_l(c, kUnicode);
+  return folded;
+}
 
 SmbServer parse_smb_server(const Settings& settings) {
   const auto setting = [&settings](const char* name, const std::string& usual) {

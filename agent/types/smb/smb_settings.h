@@ -33,6 +33,8 @@ struct SmbServer {
   std::vector<SettingProblem> problems;  // the server cannot run with any but those of `shares`
 };
 
+// Samba also ignores the case of letters outside ASCII.
+std::u32string case_folded(const std::string& text);
 SmbServer parse_smb_server(const Settings& settings);
 // For example: docs:/srv/a/docs(ro,user=alice)
 std::string share_text(const SmbShare& share, const std::string& directory);

@@ -2,16 +2,19 @@
 #include <fmt/core.h>
 #include <unistd.h>
 #include <algorithm>
+#include <optional>
 #include "agent/base/os/text.h"
 #include "agent/storage/superblock.h"
 #include "agent/types/address/address_setup.h"
 #include "agent/types/files/file_server_setup.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
+#include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/smb_clients.h"
 #include "agent/types/smb/smb_include.h"
 #include "agent/types/smb/smb_settings.h"
+#include "ccm/base/fd.h"
 #include "ccm/base/shell_quoted.h"
 
 namespace hapair::cli {
@@ -44,12 +47,10 @@ void check_durable_mounts(const std::string& directory, Review& review) {
   }
 }
 
-// Only a running server can resolve the links on the pool. A file that Samba cannot read is reported as a need.
+// Without `include`, the rules judge what the running server has saved. Only that can resolve the links on the pool.
 std::vector<files::IncludedShare> shares_to_check(const ResourceConfig& resource, const files::SmbServer& server,
-                                                  ReviewDepth depth) {
+                                                  const std::optional<files::SmbInclude>& include) {
   std::vector<files::IncludedShare> saved = files::saved_included_shares(resource.settings());
-  if (depth == ReviewDepth::file || !server.include.starts_with('/')) return saved;
-  const auto include = files::read_include(server.include);
   if (!include) return saved;
   std::vector<files::IncludedShare> shares = files::included_shares(server, *include);
   for (files::IncludedShare& share : shares) {
@@ -59,12 +60,22 @@ std::vector<files::IncludedShare> shares_to_check(const ResourceConfig& resource
   return shares;
 }
 
+void check_included_settings(const ResourceConfig& resource, const files::SmbServer& server,
+                             const std::optional<files::SmbInclude>& include, Review& review) {
+  constexpr std::size_t kLargestBytes = std::size_t{1} << 20U;
+  const std::string saved = files::refused_settings_file(resource.parameter("netns"));
+  for (const std::string& sentence :
+       include ? files::refused_settings(server, resource.parameter("directory"), include->text)
+               : files::split_trimmed(read_file(saved, kLargestBytes).value_or(""), "\n"))
+    review.problem("include", sentence);
+}
+
 // The server's namespace has only the mounts below `directory`, so any other folder is on the node's own disk.
-void check_included_shares(const ResourceConfig& resource, const files::SmbServer& server, Review& review) {
-  if (server.include.empty()) return;
+void check_included_shares(const ResourceConfig& resource, const files::SmbServer& server,
+                           const std::optional<files::SmbInclude>& include, Review& review) {
   agent::Resolver resolver(agent::usages_in({*review.pool}));
   const std::string directory = resolver.follow(resource.parameter("directory")).path;
-  for (const files::IncludedShare& share : shares_to_check(resource, server, review.depth)) {
+  for (const files::IncludedShare& share : shares_to_check(resource, server, include)) {
     const std::string folder = resolver.follow(share.folder).path;
     if (files::lies_in(folder, directory + "/.hapair-smb")) {
       review.problem("include",
@@ -77,6 +88,17 @@ void check_included_shares(const ResourceConfig& resource, const files::SmbServe
                       share.name, share.folder.empty() ? "a folder that depends on the user" : folder, directory));
     }
   }
+}
+
+// A file that Samba cannot read is reported as a need.
+void check_include(const ResourceConfig& resource, const files::SmbServer& server, Review& review) {
+  if (server.include.empty()) return;
+  std::optional<files::SmbInclude> include;
+  if (review.depth != ReviewDepth::file && server.include.starts_with('/')) {
+    if (auto read = files::read_include(server.include)) include = std::move(*read);
+  }
+  check_included_settings(resource, server, include, review);
+  check_included_shares(resource, server, include, review);
 }
 
 // Samba finds a handle's file by the name of its device in the mount table, so that must be equal on both nodes.
@@ -100,7 +122,7 @@ class SmbSetup final : public TypeSetup {
     if (parsed.durable) check_durable_mounts(resource.parameter("directory"), review);
     if (parsed.persistent_handles && !has_shared_device_name(*review.pool))
       review.problem("persistent_handles", "a plain disk can have another name on each node; use LVM, ZFS or DRBD");
-    check_included_shares(resource, parsed, review);
+    check_include(resource, parsed, review);
     if (!parsed.include.empty()) review.grant(parsed.include + " may grant more");
     std::string hosts;
     for (const files::ClientHost& client : parsed.clients) append_item(hosts, client.text);

@@ -8,11 +8,13 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
 #include "agent/types/files/settings.h"
 #include "agent/types/files/state_folder.h"
+#include "agent/types/smb/live_shares.h"
 #include "agent/types/smb/pool_accounts.h"
 #include "ccm/base/lock_file.h"
 #include "ccm/base/replace_file.h"
@@ -22,6 +24,7 @@ namespace {
 
 constexpr const char* kPoolAccounts = "/var/lib/samba/accounts";
 constexpr const char* kRecordedUsers = "/var/lib/samba/users";
+constexpr const char* kNoAccount = "4294967295";
 // A user database that hangs must not make a start, a monitor or a stop time out.
 constexpr std::chrono::seconds kUserDatabaseWait{8};
 
@@ -68,6 +71,28 @@ std::optional<std::string> look_up(std::vector<std::string> names) {
   return answered && ran ? std::optional(getent.output()) : std::nullopt;
 }
 
+// `listed` has the format of smbpasswd, in which the flag D marks a disabled user.
+std::set<std::string> numbers_without_login(std::map<std::string, std::string> known, const std::string& listed) {
+  known.merge(numbers_in(listed));
+  for (const std::string& line : split_trimmed(listed, "\n")) {
+    const std::size_t flags = line.rfind(":[");
+    if (flags != std::string::npos && !line.substr(flags, line.find(']', flags) - flags).contains('D'))
+      known.erase(line.substr(0, line.find(':')));
+  }
+  std::set<std::string> numbers;
+  for (const auto& [name, number] : known) numbers.insert(number);
+  numbers.erase(kNoAccount);
+  return numbers;
+}
+
+std::expected<void, std::string> save_and_serve(const PoolAccounts& accounts) {
+  if (auto saved = replace_entry(kPoolAccounts, accounts.text(), Durability::on_disk); !saved) return saved;
+  Changes changes;
+  serve(accounts, NodeAccountFiles(), changes);
+  if (changes.ok()) return {};
+  return std::unexpected(changes.problem());
+}
+
 }  // namespace
 
 void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes) {
@@ -96,25 +121,53 @@ std::expected<void, std::string> add_pool_account(const std::string& user, const
       return std::unexpected(shown(group) + " is a group of this node; choose another name");
   }
   if (auto added = accounts->add(user, groups); !added) return added;
-  if (auto saved = replace_entry(kPoolAccounts, accounts->text(), Durability::on_disk); !saved) return saved;
+  return save_and_serve(*accounts);
+}
+
+std::expected<void, std::string> disconnect_user(const std::string& user) {
+  const std::map<std::string, std::string> recorded = numbers_in(content_of(kRecordedUsers));
+  std::set<std::string> numbers;
+  if (recorded.contains(user)) numbers.insert(recorded.at(user));
+  if (const passwd* account = ::getpwnam(user.c_str())) numbers.insert(std::to_string(account->pw_uid));
   Changes changes;
-  serve(*accounts, NodeAccountFiles(), changes);
+  disconnect_users(numbers, changes);
   if (changes.ok()) return {};
-  return std::unexpected(changes.problem());
+  return std::unexpected("cannot end the connections of " + shown(user) + ": " + changes.problem());
+}
+
+std::expected<void, std::string> remove_pool_user(const std::string& user) {
+  if (!path_exists("/etc/samba/node.conf")) return std::unexpected("this pool has no SMB server");
+  const auto listed = Child({"pdbedit", "--list"}).wait();
+  if (!listed) return std::unexpected(listed.error());
+  const auto lock = lock_accounts();
+  if (!lock) return std::unexpected(lock.error());
+  auto accounts = PoolAccounts::parse(content_of(kPoolAccounts));
+  if (!accounts) return std::unexpected(accounts.error());
+  if (numbers_in(*listed).contains(user)) {
+    if (const auto removed = Child({"pdbedit", "--delete", "--user=" + user}).wait(); !removed)
+      return std::unexpected(removed.error());
+  } else if (!accounts->has_user(user)) {
+    return std::unexpected("this pool has no user " + shown(user) + "; see hapair pool exec POOL -- pdbedit --list");
+  }
+  if (auto ended = disconnect_user(user); !ended || !accounts->has_user(user)) return ended;
+  accounts->leave_groups(user);
+  return save_and_serve(*accounts);
 }
 
 bool record_users() {
-  constexpr const char* kNoAccount = "4294967295";
   std::error_code no_passwords;
   std::error_code no_record;
   const auto changed = std::filesystem::last_write_time(std::string(kSambaState) + "/private/passdb.tdb", no_passwords);
   const auto recorded = std::filesystem::last_write_time(kRecordedUsers, no_record);
   if (no_passwords || (!no_record && changed <= recorded)) return true;
-  Child pdbedit({"pdbedit", "--list"});
+  Child pdbedit({"pdbedit", "--list", "--smbpasswd-style"});
   const bool answered = pdbedit.ends_within(kUserDatabaseWait);
   const auto listed = pdbedit.wait();
   if (!answered || !listed) return false;
   const std::map<std::string, std::string> known = numbers_in(content_of(kRecordedUsers));
+  Changes changes;
+  disconnect_users(numbers_without_login(known, *listed), changes);
+  if (!changes.ok()) return false;
   std::string text;
   for (const auto& [name, number] : numbers_in(*listed)) {
     if (known.contains(name) || number != kNoAccount)

@@ -19,9 +19,13 @@ struct NodeAccountFiles {
 // Makes the pool's accounts known. Repeat it, because a change on the node removes the mounts.
 void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes);
 std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups);
+// Takes the password and the groups, and ends the connections. The number stays taken, because files may have it.
+std::expected<void, std::string> remove_pool_user(const std::string& user);
+// A connection keeps the rights that its user had at the login.
+std::expected<void, std::string> disconnect_user(const std::string& user);
 
-// Files record their owner by number, so the pool remembers the number of each user who has a password. Returns false
-// if they cannot be listed.
+// Files record their owner by number, so the pool remembers the number of each user who has a password. It also
+// disconnects those who have been removed or disabled. Returns false if it cannot do both.
 bool record_users();
 
 struct UserCheck {

@@ -87,6 +87,13 @@ Exit exec_in_pool(const Common& common, const ExecOptions& options) {
   return complain(common, {Exit::failed, errno_text("cannot run nsenter")});
 }
 
+// `words` follow the name of hapair-files.
+Exit change_users(const Common& common, const std::string& pool, std::vector<std::string> words) {
+  words.insert(words.begin(), agent::program_named("hapair-files"));
+  if (words.front().empty()) return complain(common, {Exit::failed, "hapair-files is not installed"});
+  return exec_in_pool(common, {pool, std::move(words)});
+}
+
 void add_user_command(CommandLine& line, arguments::Command group) {
   struct Options {
     std::string pool;
@@ -95,10 +102,9 @@ void add_user_command(CommandLine& line, arguments::Command group) {
   };
   const auto options = std::make_shared<Options>();
   const auto run = [&line, options] {
-    ExecOptions exec{options->pool, {agent::program_named("hapair-files"), "add-user", options->user}};
-    if (exec.words.front().empty()) return complain(line.common(), {Exit::failed, "hapair-files is not installed"});
-    exec.words.insert(exec.words.end(), options->groups.begin(), options->groups.end());
-    return exec_in_pool(line.common(), exec);
+    std::vector<std::string> words{"add-user", options->user};
+    words.insert(words.end(), options->groups.begin(), options->groups.end());
+    return change_users(line.common(), options->pool, std::move(words));
   };
   arguments::Command command = line.add(
       "add-user",
@@ -110,12 +116,33 @@ void add_user_command(CommandLine& line, arguments::Command group) {
                    {78, "configuration error"}},
        .json = false,
        .notes = "Run it as root on the node that serves the pool. It asks for the password, or reads it twice from "
-                "standard input. For an existing user, it sets the password and the groups anew."},
+                "standard input. For an existing user, it sets the password and the groups anew, and ends the user's connections."},
       run, group);
   command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
   command.add_option("user", options->user, "the user's name").type_name("USER").required();
   command.add_option("--group", options->groups, "a group on the pool, which is created if needed; may be repeated")
       .type_name("GROUP");
+}
+
+void add_remove_user_command(CommandLine& line, arguments::Command group) {
+  struct Options {
+    std::string pool;
+    std::string user;
+  };
+  const auto options = std::make_shared<Options>();
+  arguments::Command command = line.add(
+      "remove-user",
+      {.what = "remove an SMB user, and end the user's connections",
+       .example = "hapair pool remove-user office alice",
+       .endings = {{0, "success"},
+                   {1, "there is no such user, or the pool has no SMB server on this node"},
+                   {2, "usage error"},
+                   {78, "configuration error"}},
+       .json = false,
+       .notes = "Run it as root on the node that serves the pool. The user's files stay, and keep their owner."},
+      [&line, options] { return change_users(line.common(), options->pool, {"remove-user", options->user}); }, group);
+  command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  command.add_option("user", options->user, "the user's name").type_name("USER").required();
 }
 
 }  // namespace
@@ -140,6 +167,7 @@ void add_pool_tools(CommandLine& line, arguments::Command group) {
       .type_name("CLIENT")
       .one_of({kClientKinds.begin(), kClientKinds.end()});
   add_user_command(line, group);
+  add_remove_user_command(line, group);
   arguments::Command command = line.add(
       "exec",
       {.what = "run a tool such as smbpasswd or nfsstat for a pool's file server",

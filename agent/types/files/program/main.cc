@@ -60,13 +60,20 @@ int add_user(const std::string& user, const std::vector<std::string>& groups) {
   if (const auto added = add_pool_account(user, groups); !added) return refuse(added.error());
   const std::string input = password + "\n" + password + "\n";
   const Fd file(::memfd_create("password", MFD_CLOEXEC));
-  if (::pwrite(file.get(), input.data(), input.size(), 0) > 0 && ::dup2(file.get(), STDIN_FILENO) >= 0)
-    ::execlp("smbpasswd", "smbpasswd", "-sa", user.c_str(), nullptr);
-  return refuse(errno_text("cannot run smbpasswd"));
+  if (::pwrite(file.get(), input.data(), input.size(), 0) <= 0) return refuse(errno_text("cannot run smbpasswd"));
+  const auto said = Child({"smbpasswd", "-sa", user}, file.get()).wait();
+  const auto ended = disconnect_user(user);  // the groups have changed in any case
+  if (!said || !ended) return refuse(said ? ended.error() : said.error());
+  std::fputs(said->c_str(), stdout);
+  return 0;
 }
 
 int run(const std::vector<std::string>& words) {
   if (words.size() >= 2 && words[0] == "add-user") return add_user(words[1], {words.begin() + 2, words.end()});
+  if (words.size() == 2 && words[0] == "remove-user") {
+    const auto removed = remove_pool_user(words[1]);
+    return removed ? 0 : refuse(removed.error());
+  }
   if (!words.empty() && words[0] == "detach-datasets") {  // for the ZFS agent
     detach_dataset_copies(std::cin, {words.begin() + 1, words.end()});
     return 0;
