@@ -198,7 +198,8 @@ void PoolStorage::after_action(ResourceId id, ResourceAction action, const Actio
 
 // A problem that the pair has already must not block another repair. A conflict must, because a reload acts on it.
 std::vector<std::string> PoolStorage::problems_in(const AgentConfig& next) const {
-  const RuleOptions options{.members = survey_.reports().members, .active_pools = config_.pools, .caches = survey_.reports()};
+  const RuleOptions options{
+      .members = survey_.reports().members, .active_pools = config_.pools, .caches = survey_.reports()};
   const RuleFindings rules = check_rules(next, options);
   std::vector<std::string> problems;
   problems.reserve(rules.conflicts.size());

@@ -109,7 +109,7 @@ class NewDefaults(recipes_test.WithAgents):
         self.init(POOLS[0], POOLS[3])
         self.assertEqual((self.resources(0)["nfs"]["versions"], self.resources(1)["target"]["reservations"]),
                          ("3 4.1 4.2", "none"))
-        self.file.write_text(re.sub(r', "(versions|reservations)": "[^"]*"', "", self.file.read_text()))
+        self.file.write_text(re.sub(r', "versions": "[^"]*"', "", self.file.read_text()))
         earlier = [self.resources(0), self.resources(1)]
         self.init(POOLS[0], POOLS[3])
         self.assertEqual([self.resources(0), self.resources(1)], earlier)

@@ -64,6 +64,8 @@ hapair_host_test(host.smb.shares smb_shares_test.py)
 set_tests_properties(host.apply host.jobs host.rules.running host.rules.long host.granted.smb host.smb.shares
   PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
+hapair_host_test(host.smb.access smb_access_test.py)
+hapair_host_test(host.lost-writes lost_writes_test.py)
 hapair_host_test(host.filesystem filesystem_test.py)
 hapair_host_test(host.holders holders_test.py)
 hapair_host_test(host.disk-paths disk_paths_test.py)

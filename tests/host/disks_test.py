@@ -277,10 +277,11 @@ class Checks(unittest.TestCase):
                 self.assertIn("give each its own", " ".join(self.check(first, second, mailbox=mailbox)["problems"]))
         self.assertEqual(self.check(volume("fs", "one", "/srv/a"), volume("fs", "two", "/srv/a2"))["problems"], [])
 
-    def test_a_lun_that_caches_writes_is_flagged(self):
-        for more, flagged in (({}, True), ({"tgt_bsoflags": "direct"}, True), ({"tgt_bsoflags": "sync"}, False)):
-            warnings = " ".join(self.check(scripted("one"), self.lun("/srv/lun.img", **more))["warnings"])
-            self.assertEqual("can lose acknowledged writes" in warnings, flagged, more)
+    def test_a_lun_is_refused_if_its_start_cannot_make_it_durable(self):
+        for more, refused in (({}, False), ({"tgt_bsoflags": "direct"}, False), ({"tgt_bstype": "aio"}, True)):
+            found = self.check(scripted("one"), self.lun("/srv/lun.img", **more))
+            self.assertEqual("can lose acknowledged writes" in " ".join(found["problems"]), refused, more)
+            self.assertNotIn("can lose acknowledged writes", " ".join(found["warnings"]))
 
     def test_a_cache_is_unknown_if_lvm_does_not_answer(self):
         group = {"name": "group", "type": "ocf:heartbeat:LVM-activate",

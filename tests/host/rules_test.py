@@ -257,7 +257,7 @@ class Edits(unittest.TestCase):
     def start(self, luns, *layers):
         resources = [*layers, {"name": "target", "type": "ocf:hapair:iscsi-target",
                                "parameters": {"iqn": "iqn.2026-01.org.example:t", "portals": "192.0.2.10",
-                                              "luns": luns}}]
+                                              "reservations": "none", "luns": luns}}]
         self.pair = LocalPair(apply_test.BUILD_FOLDER, resources)
         self.addCleanup(self.pair.end)
         for name in ("iscsi-target", "LVM-activate"):

@@ -131,7 +131,7 @@ class RunningPair(unittest.TestCase):
 
     def test_a_pool_with_a_kernel_name_is_served_and_moves(self):
         self.make_pair({"name": "target", "type": "ocf:hapair:iscsi-target", "parameters": {
-            "iqn": TARGET, "portals": "192.0.2.10", "luns": ["0 /dev/sdzz"]}})
+            "iqn": TARGET, "portals": "192.0.2.10", "reservations": "none", "luns": ["0 /dev/sdzz"]}})
         self.pair.script_agent("iscsi-target")
         self.pair.start()
         self.pair.wait_served("alpha")

@@ -58,11 +58,11 @@ class Smb2Client:
     def log_in(self, token):
         return self.call(SESSION_SETUP, pack("<HBBIIHHQ", 25, 0, 1, 0, 0, 88, len(token), 0) + token)
 
-    def open(self, context_name=b"", data=b""):
-        """Opens or creates "file", and shares it with all."""
+    def open(self, context_name=b"", data=b"", name="file"):
+        """Opens or creates a file, and shares it with all. With a context, its name must have four letters."""
         context = context_name and pack("<IHHHHI4s4x", 0, 16, 4, 0, 24, len(data), context_name) + data
-        status = self.call(CREATE, pack("<HBBIQQIIIIIHHII", 57, 0, 0, 2, 0, 0, 0x12019F, 0x80, 7, 3, 0x40, 120, 8,
-                                        128 if context else 0, len(context)) + wide("file") + context)
+        status = self.call(CREATE, pack("<HBBIQQIIIIIHHII", 57, 0, 0, 2, 0, 0, 0x12019F, 0x80, 7, 3, 0x40, 120,
+                                        len(wide(name)), 128 if context else 0, len(context)) + wide(name) + context)
         self.handle = self.reply[128:144]
         return status
 
@@ -83,6 +83,10 @@ class Smb2Client:
         """Returns the data."""
         self.call(READ, pack("<HBBIQ16sIIIHHB", 49, 0, 0, size, 0, self.handle, 0, 0, 0, 0, 0, 0))
         return self.reply[80:]
+
+    def disconnect(self):
+        self.replies.close()
+        self.connection.close()
 
     def close(self):
         return self.call(CLOSE, pack("<HHI16s", 24, 0, 0, self.handle))

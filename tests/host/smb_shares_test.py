@@ -57,12 +57,17 @@ class Shares(smb_test.WithPair):
         pair.wait_health("alpha", "HEALTH OK")
         self.assertTrue(self.is_served("extra"))
 
-    def test_clients_connect_after_a_takeover_despite_bind_interfaces_only(self):
+    def test_bind_interfaces_only_is_refused_and_does_not_spoil_a_takeover(self):
         pair = self.pair
         self.start()
-        self.include("interfaces = lo client0", "Bind Interfaces Only = yes")
+        restriction = ("interfaces = lo client0", "Bind Interfaces Only = yes")
+        self.include(*restriction)
+        self.assertIn("Bind Interfaces Only", " ".join(pair.set_parameters("office", include=INCLUDE).stderr.split()))
+        self.include("")
         pair.set_parameters("office", include=INCLUDE).check_returncode()
-        pair.wait_health("alpha", '"Bind Interfaces Only = yes" has no effect')
+        self.include(*restriction)
+        pair.wait_health("alpha", '"Bind Interfaces Only = yes" cannot apply')
+        pair.wait_health("alpha", "HEALTH CRITICAL")
         pair.cut_power("alpha", "office")
         self.assertTrue(self.is_served("office"))
 

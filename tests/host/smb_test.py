@@ -261,7 +261,7 @@ class Rehearsals(WithPair):
     def test_a_different_include_and_then_a_missing_disk_behind_hung_rehearsals(self):
         pair = self.pair
         self.set_up(*(pair.pool(f"p{number}", "alpha", 10 + number) for number in range(6)))
-        for node, port in (("alpha", 445), ("beta", 4455)):
+        for node, port in (("alpha", "445"), ("beta", "445 4455")):
             pair.shell(node, f"echo smb ports = {port} >/etc/more.conf")
         pair.set_parameters("p0", include="/etc/more.conf")
         self.wait_health("/etc/more.conf differs from the partner's")
@@ -286,7 +286,7 @@ class Settings(WithPair):
         self.assertEqual(self.effective("oplocks", "office"), ["No"])
         pair.set_parameters("office", include="/etc/more.conf").check_returncode()
         self.assertEqual(self.effective("vfs objects", "office", "own", "plain"),
-                         [f"{module} acl_xattr syncops" for module in ("recycle", "catia", "recycle")])
+                         ["recycle acl_xattr syncops", "catia syncops", "recycle syncops"])
         self.assertEqual(self.effective("oplocks", "office", "own", "plain"), ["No"] * 3)
         pair.set_parameters("office", durable=False).check_returncode()
         self.assertEqual(self.effective("oplocks", "office", "own"), ["Yes"] * 2)
@@ -328,7 +328,7 @@ class Settings(WithPair):
         wait_health('"Read Only = yes" has no effect on the share office')
         self.assertEqual(self.effective("oplocks", "own"), ["No"])
         write("include = /etc/more.%U")
-        wait_health('cannot check "/etc/more.%U"')
+        wait_health('"include = /etc/more.%U" adds settings that hapair cannot check')
 
     def test_a_named_stream_of_a_mac_survives_a_power_loss(self):
         pair = self.pair
@@ -345,8 +345,12 @@ class Btrfs(WithPair):
     def test_durable_shares_are_refused_and_an_existing_pool_is_reported(self):
         pair = self.pair
         pool = pair.pool("office", "alpha", 10)
-        pair.shell("alpha", "mkfs.btrfs --quiet --force --mixed /run/disks/office")
         self.set_up([word.replace("ext4", "auto") for word in pool])
+        pair.hapair("alpha", "pool", "stop", "office", "--wait")
+        pair.shell("alpha", "mkfs.btrfs --quiet --force --mixed /run/disks/office")
+        self.assertIn("/var/lib/office is on Btrfs", " ".join(pair.run("alpha", "hapair", "check").stderr.split()))
+        pair.hapair("alpha", "pool", "accept-storage", "office")
+        pair.hapair("alpha", "pool", "start", "office", "--wait")
         pair.wait_health("alpha", "can lose acknowledged writes when its node fails: /var/lib/office is on Btrfs")
         pair.shell("alpha", """sed -i 's/"fstype": "auto"/"fstype": "btrfs"/' /etc/hapair/hapair.json""")
         refused = pair.run("alpha", "hapair", "check")

@@ -15,7 +15,7 @@ DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pa
         "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-scans held-shutdown"}
-STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme"}
+STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme", "volumes": "volumes"}
 CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load", "fencing": "fencing"}
 CHAOS_SEEDS = {"": (11, 12, 13), "linux-image-6.12-amd64": (14, 15, 16)}  # by kernel
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}

@@ -16,11 +16,14 @@
 
 namespace hapair::files {
 
-Child::Child(std::vector<std::string> words, int input) : name_(words.front()), output_(::memfd_create("output", MFD_CLOEXEC)) {
-  const auto started =
-      output_.valid()
-          ? agent::spawn({.argv = std::move(words), .in = input, .out = output_.get(), .err = output_.get(), .search_path = true})
-          : std::unexpected(EMFILE);
+Child::Child(std::vector<std::string> words, int input)
+    : name_(words.front()), output_(::memfd_create("output", MFD_CLOEXEC)) {
+  const auto started = output_.valid() ? agent::spawn({.argv = std::move(words),
+                                                       .in = input,
+                                                       .out = output_.get(),
+                                                       .err = output_.get(),
+                                                       .search_path = true})
+                                       : std::unexpected(EMFILE);
   pid_ = started.value_or(0);
   start_error_ = started ? 0 : started.error();
 }

@@ -89,7 +89,8 @@ void ServerNamespaces::leave(Changes& changes) const { enter_set(node_, changes)
 // The unmount is lazy, because a process may have a handle open.
 void ServerNamespaces::remove() const {
   for (const char* suffix : {".mnt", ".uts"}) ::umount2((handle_ + suffix).c_str(), MNT_DETACH);
-  for (const char* suffix : {".mnt", ".uts", ".owner", ".accounts", ".shares", ".refused"}) ::unlink((handle_ + suffix).c_str());
+  for (const char* suffix : {".mnt", ".uts", ".owner", ".accounts", ".shares", ".refused"})
+    ::unlink((handle_ + suffix).c_str());
 }
 
 }  // namespace hapair::files

@@ -88,10 +88,11 @@ class IscsiSetup final : public BlockSetup {
     refuse_mounted_disks("luns", target, review);
     check_reservation_folder(target.reservation_folder, resource, review);
     if (resource.parameter("reservations").empty())
-      review.problem("",
-                     "clients' SCSI reservations would be granted, and lost in a move; set the parameter reservations "
-                     R"(to a mount point of the pool, or to "none" if no client uses them; in --pool, add state=DEVICE )"
-                     "or reservations=none");
+      review.problem(
+          "",
+          "clients' SCSI reservations would be granted, and lost in a move; set the parameter reservations "
+          R"(to a mount point of the pool, or to "none" if no client uses them; in --pool, add state=DEVICE )"
+          "or reservations=none");
     const auto chap = block::read_chap_file(target.chap_file);
     if (!chap && ::geteuid() == 0) review.problem("chap_file", chap.error());
     if (const std::string stray = chap ? chap->stray_text() : ""; !stray.empty())
@@ -109,8 +110,10 @@ class IscsiSetup final : public BlockSetup {
   }
 
   ServiceKeys service() const override {
-    return {
-        "iscsi", true, {"clients", "target", "lun", "serial", "chap_file", "state", "block_size", "reservations", "durable"}, {"clients", "lun"}};
+    return {"iscsi",
+            true,
+            {"clients", "target", "lun", "serial", "chap_file", "state", "block_size", "reservations", "durable"},
+            {"clients", "lun"}};
   }
 
   // The addresses come last: an initiator that logs in before a LUN exists fails its I/O.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "agent/base/os/text.h"
+#include "agent/types/smb/samba_access.h"
 
 namespace hapair::files {
 namespace {
@@ -47,9 +48,6 @@ std::string global_objection(const SmbServer& server, const std::string& name, c
     return "takes the server's own files out of the pool; remove it";
   if (changes_identity(server, name, value))
     return "contradicts the parameters name, realm and workgroup; remove it, and set those";
-  // samba_access.cc joins the lists with EXCEPT, which has no parentheses.
-  if (is_one_of(name, {"hostsdeny", "denyhosts"}) && !server.clients.empty() && in_lower_case(value).contains("except"))
-    return "cannot be combined with the parameter clients; list the exceptions in hosts allow";
   return {};
 }
 
@@ -65,12 +63,20 @@ std::string share_objection(const SmbShare& share, const std::string& name) {
 std::vector<std::string> refused_settings(const SmbServer& server, const std::string& directory,
                                           const std::string& text) {
   std::vector<std::string> sentences;
-  for (const SambaSection& section : written_sections(text)) {
+  const SambaSections written = written_sections(text);
+  const bool has_too_many_lists =
+      !server.clients.empty() && std::ranges::count(server.clients, ClientHost::Kind::anyone, &ClientHost::kind) == 0 &&
+      needs_three_host_lists(written);
+  for (const SambaSection& section : written) {
     const SmbShare* own = own_share(server, section.name);
     for (const std::string& line : section.lines) {
       const auto [name, value] = setting_in(line);
       std::string objection = file_objection(name, value, directory);
       if (objection.empty() && section.is_global()) objection = global_objection(server, name, value);
+      if (has_too_many_lists && section.is_global() && is_host_list(name))
+        objection =
+            "cannot apply beside both the parameter clients and a share's own list; remove it, and put the hosts "
+            "that it admits into clients";
       if (objection.empty() && own != nullptr) objection = share_objection(*own, name);
       if (!objection.empty()) sentences.push_back(shown(line) + " " + objection);
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <tuple>
@@ -13,24 +14,34 @@
 namespace hapair::files {
 namespace {
 
-std::string testparm_output(std::vector<std::string> words, Changes& changes) {
+std::string testparm_output(std::vector<std::string> words, const char* expected, Changes& changes) {
   words.insert(words.begin(), {"testparm", "--suppress-prompt", "--skip-logic-checks"});
   Child testparm(std::move(words));
   const auto ran = testparm.wait();
-  if (!testparm.output().contains("\n[global]\n")) changes.fail(ran ? "testparm prints no settings" : ran.error());
+  if (!testparm.output().contains(expected)) changes.fail(ran ? "testparm gives no answer" : ran.error());
   return testparm.output();
 }
 
-// The words of each line of a table of smbstatus.
-std::vector<std::vector<std::string>> status_rows(const char* table, Changes& changes) {
-  Child smbstatus({"smbstatus", "--numeric", table});
+// It fails if the process has ended meanwhile.
+void tell_process(const std::string& process, std::vector<std::string> words) {
+  words.insert(words.begin(), {"smbcontrol", process});
+  Changes().run(std::move(words));
+}
+
+// `is_meant` gets the number of each session's user.
+void end_sessions(const std::function<bool(const std::string&)>& is_meant, Changes& changes) {
+  Child smbstatus({"smbstatus", "--numeric", "--processes"});
   std::ignore = smbstatus.ends_within(std::chrono::seconds(8));
   changes.wait(smbstatus);
-  std::vector<std::vector<std::string>> rows;
-  for (const std::string& line : split_trimmed(smbstatus.output(), "\n")) rows.push_back(split_trimmed(line, " \t"));
-  std::erase_if(rows, [](const std::vector<std::string>& row) { return row.size() < 2; });
-  return rows;
+  for (const std::string& line : split_trimmed(smbstatus.output(), "\n")) {
+    const std::vector<std::string> words = split_trimmed(line, " \t");
+    if (words.size() > 1 && parse_number<unsigned>(words[0]) && is_meant(words[1]))
+      tell_process(words[0], {"shutdown"});
+  }
 }
+
+// Each login gets its own copy of this section, which no reload changes.
+bool is_homes(const std::string& share) { return is_same_section(share, "homes"); }
 
 // By the client's address, the processes that serve it. A client that has not logged in yet counts too.
 std::map<std::string, std::set<std::string>> connected_hosts(Changes& changes) {
@@ -51,39 +62,26 @@ std::map<std::string, std::set<std::string>> connected_hosts(Changes& changes) {
   return hosts;
 }
 
-// A share of [homes] has the name of its user.
-void send_to_shares(const std::string& process, const char* message, const std::vector<std::string>& names,
-                    const SambaSections& applied, Changes& changes) {
-  std::set<std::string> shares(names.begin(), names.end());
-  if (std::ranges::any_of(names, [](const std::string& name) { return is_same_section(name, "homes"); })) {
-    for (const std::vector<std::string>& row : status_rows("--shares", changes)) {
-      if (parse_number<unsigned>(row[1]) && row[0] != "IPC$" && find_section(applied, row[0]) == nullptr)
-        shares.insert(row[0]);
-    }
-  }
-  for (const std::string& name : shares) changes.run({"smbcontrol", process, message, "--", name});
-}
-
 // An included file may have any list that Samba knows, also for one share, so Samba judges each client.
 void apply_included_hosts(const std::string& file, const SambaSections& wanted, Changes& changes) {
   const bool uses_names = wanted.front().value("hostnamelookups") == "Yes";
   for (const auto& [address, processes] : connected_hosts(changes)) {
     const std::string name = uses_names ? reverse_name(address) : "";
-    const std::string answer = testparm_output({file, name.empty() ? address : name, address}, changes);
+    const std::string answer =
+        testparm_output({file, name.empty() ? address : name, address}, " connection from ", changes);
     if (!changes.ok()) return;
     std::vector<std::string> denied;
     for (const std::string& line : split_trimmed(answer, "\n")) {
       constexpr std::string_view kBeforeShare = ") to ";
-      if (const std::size_t begin = line.find("Deny connection from "); begin != std::string::npos)
-        denied.push_back(line.substr(line.find(kBeforeShare, begin) + kBeforeShare.size()));
+      if (line.starts_with("Deny connection from "))
+        denied.push_back(line.substr(line.find(kBeforeShare) + kBeforeShare.size()));
     }
-    if (!denied.empty() && !answer.contains("Allow connection from ")) {
+    if (!answer.contains("Allow connection from ")) {
       changes.run({"smbcontrol", "smbd", "kill-client-ip", address});
       continue;
     }
     for (const std::string& process : processes) {
-      Changes unless_ended;
-      send_to_shares(process, "close-share", denied, wanted, unless_ended);
+      for (const std::string& share : denied) tell_process(process, {"close-share", "--", share});
     }
   }
 }
@@ -101,7 +99,7 @@ bool differ_in(const SambaSection& one, const SambaSection& other, std::initiali
 
 // smbd compares the lists with the forced user, and notices a lost right to write only through the read list.
 bool can_be_rechecked(const SambaSection& old, const SambaSection& next) {
-  return next.value("forceuser").empty() && next.value("forcegroup").empty() &&
+  return !is_homes(next.name) && next.value("forceuser").empty() && next.value("forcegroup").empty() &&
          (next.value("readlist") == kEveryUser || !differ_in(old, next, {"readonly", "writelist"}));
 }
 
@@ -114,9 +112,10 @@ ShareChanges share_changes(const std::string& applied, const std::string& wanted
     const SambaSection* next = find_section(sections, old.name);
     changes.hosts |= next != nullptr && differ_in(old, *next, {"hostsallow", "hostsdeny", "hostnamelookups"});
     if (old.is_global()) continue;
-    if (next == nullptr || differ_in(old, *next,
-                                     {"path", "available", "forceuser", "forcegroup", "adminusers", "guestok",
-                                      "guestonly", "vetofiles", "followsymlinks", "widelinks", "serversmbencrypt"})) {
+    if (next == nullptr || (is_homes(old.name) && differ_in(old, *next, {"hostsallow", "hostsdeny"})) ||
+        differ_in(old, *next,
+                  {"path", "available", "forceuser", "forcegroup", "adminusers", "guestok", "guestonly", "vetofiles",
+                   "followsymlinks", "widelinks", "serversmbencrypt"})) {
       changes.closed.push_back(old.name);
     } else if (differ_in(old, *next, {"validusers", "invalidusers", "readonly", "readlist", "writelist"})) {
       (can_be_rechecked(old, *next) ? changes.rechecked : changes.closed).push_back(old.name);
@@ -127,22 +126,20 @@ ShareChanges share_changes(const std::string& applied, const std::string& wanted
 
 void reload_samba(const Settings& settings, const std::string& applied, const std::string& wanted, Changes& changes) {
   changes.run({"smbcontrol", "smbd", "reload-config"});
-  const std::string before = testparm_output({applied}, changes);
-  const std::string after = testparm_output({wanted}, changes);
+  const std::string before = testparm_output({applied}, "\n[global]\n", changes);
+  const std::string after = testparm_output({wanted}, "\n[global]\n", changes);
   if (!changes.ok()) return;
   const ShareChanges changed = share_changes(before, after);
-  send_to_shares("smbd", "close-share", changed.closed, effective_sections(before), changes);
-  send_to_shares("smbd", "close-denied-share", changed.rechecked, effective_sections(before), changes);
+  if (std::ranges::any_of(changed.closed, is_homes)) end_sessions([](const std::string&) { return true; }, changes);
+  for (const std::string& name : changed.closed) changes.run({"smbcontrol", "smbd", "close-share", "--", name});
+  for (const std::string& name : changed.rechecked)
+    changes.run({"smbcontrol", "smbd", "close-denied-share", "--", name});
   if (changed.hosts && settings("include").empty()) apply_clients(settings, changes);
   if (changed.hosts && !settings("include").empty()) apply_included_hosts(wanted, effective_sections(after), changes);
 }
 
 void disconnect_users(const std::set<std::string>& users, Changes& changes) {
-  if (users.empty()) return;
-  for (const std::vector<std::string>& row : status_rows("--processes", changes)) {
-    // It fails if the process has ended meanwhile.
-    if (parse_number<unsigned>(row[0]) && users.contains(row[1])) Changes().run({"smbcontrol", row[0], "shutdown"});
-  }
+  if (!users.empty()) end_sessions([&users](const std::string& user) { return users.contains(user); }, changes);
 }
 
 }  // namespace hapair::files

@@ -1,7 +1,9 @@
 #include "agent/types/smb/samba_access.h"
 
+#include <algorithm>
 #include <utility>
 #include "agent/base/os/text.h"
+#include "agent/types/smb/include_rules.h"
 #include "ccm/base/join.h"
 
 namespace hapair::files {
@@ -15,20 +17,42 @@ std::string list_setting(const std::string& name, const std::string& value) {
   return std::string(trimmed(name + " = " + value)) + "\n";
 }
 
+std::string host_lists(const SambaSection& section) {
+  return list_setting("hosts allow", section.value("hostsallow")) +
+         list_setting("hosts deny", section.value("hostsdeny"));
+}
+
+bool has_host_list(const SambaSection& section) {
+  return std::ranges::any_of(section.values, [](const auto& setting) { return is_host_list(setting.first); });
+}
+
 }  // namespace
 
-SambaAccess::SambaAccess(SambaSections included, bool complete, std::string strangers)
-    : included_(std::move(included)), complete_(complete), strangers_(std::move(strangers)) {}
+bool is_host_list(const std::string& name) {
+  return is_one_of(name, {"hostsallow", "allowhosts", "hostsdeny", "denyhosts"});
+}
 
-// With both lists, Samba admits a host unless it is denied and not allowed. So they cannot simply stand beside ours.
-std::string SambaAccess::of_server(const std::string& clients) const {
-  if (!complete_ || clients.empty()) return {};
-  const std::string allowed = included_.front().value("hostsallow");
-  const std::string denied = included_.front().value("hostsdeny");
-  std::string list = clients;
-  if (!allowed.empty() || !denied.empty()) list += " EXCEPT " + (denied.empty() ? "ALL" : denied);
-  if (!allowed.empty()) list += " EXCEPT " + allowed;
-  return list_setting("hosts allow", list) + list_setting("hosts deny", "");
+bool needs_three_host_lists(const SambaSections& written) {
+  const auto has_one = [&written](bool global) {
+    return std::ranges::any_of(
+        written, [global](const SambaSection& each) { return each.is_global() == global && has_host_list(each); });
+  };
+  return has_one(true) && has_one(false);
+}
+
+SambaAccess::SambaAccess(const SambaSections& written, SambaSections effective, std::string clients,
+                         std::string strangers)
+    : included_(std::move(effective)),
+      clients_(std::move(clients)),
+      strangers_(std::move(strangers)),
+      complete_(!has_unseen_settings(written)),
+      takes_server_lists_(complete_ && !clients_.empty() && !needs_three_host_lists(written)) {}
+
+// Samba replaces the path of IPC$, through which clients list the shares.
+std::string SambaAccess::of_server() const {
+  if (!takes_server_lists_) return {};
+  return list_setting("hosts allow", clients_) + list_setting("hosts deny", "") +
+         (has_host_list(included_.front()) ? "[IPC$]\npath = /tmp\n" + host_lists(included_.front()) : "");
 }
 
 std::string SambaAccess::of_own_share(const SmbShare& share) const {
@@ -47,11 +71,12 @@ std::string SambaAccess::of_own_share(const SmbShare& share) const {
 
 std::string SambaAccess::of_included_share(const SambaSection& share) const {
   if (!complete_) return {};
+  const bool gets_global_lists = takes_server_lists_ && has_host_list(included_.front());
   return list_setting("valid users", share.value("validusers")) +
          list_setting("invalid users", std::string(trimmed(share.value("invalidusers") + " " + strangers_))) +
          list_setting("read list", share.value("readonly") == "No" ? share.value("readlist") : kEveryUser) +
-         list_setting("write list", share.value("writelist")) + list_setting("hosts allow", share.value("hostsallow")) +
-         list_setting("hosts deny", share.value("hostsdeny"));
+         list_setting("write list", share.value("writelist")) +
+         host_lists(gets_global_lists ? included_.front() : share);
 }
 
 }  // namespace hapair::files

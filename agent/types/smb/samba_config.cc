@@ -104,10 +104,9 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
               : fmt::format(kDomainSettings, server.realm, server.workgroup, server.idmap, server.id_range);
   const std::string hosts = admitted_hosts(server, remarks);
   text += hosts_setting(server, hosts);
-  const SambaAccess access(effective_sections(include.parsed), !has_unseen_settings(written_sections(include.text)),
-                           strangers);
+  const SambaAccess access(written_sections(include.text), effective_sections(include.parsed), hosts, strangers);
   const IncludeOverrides overrides = overrides_of_include(server, include, access);
-  if (!server.include.empty()) text += include.text + overrides.global + access.of_server(hosts);
+  if (!server.include.empty()) text += include.text + overrides.global + access.of_server();
   const std::string given = settings("directory");
   const std::string directory = given.substr(0, given.find_last_not_of('/') + 1);
   for (const std::string& sentence : refused_settings(server, directory, include.text))
@@ -122,7 +121,8 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
       if (!server.include.empty()) text += "[" + share.name + "]\navailable = no\n";
     } else {
       // Samba disables a share that the included file has extended, because that section has no path.
-      text += share_section(share, directory) + access.of_own_share(share) + (server.include.empty() ? "" : "available = yes\n");
+      text += share_section(share, directory) + access.of_own_share(share) +
+              (server.include.empty() ? "" : "available = yes\n");
     }
   }
   ::umask(mask);

@@ -43,8 +43,8 @@ bool decides_modes(const std::pair<const std::string, std::string>& setting) {
   const auto& [name, value] = setting;
   if (name == "inheritpermissions") return !is_off(value);
   if (name == "inheritacls" || name == "dosfilemode") return is_off(value);
-  return is_one_of(name, {"createmask", "createmode", "directorymask", "directorymode", "forcecreatemode",
-                          "forcedirectorymode"});
+  return is_one_of(
+      name, {"createmask", "createmode", "directorymask", "directorymode", "forcecreatemode", "forcedirectorymode"});
 }
 
 // hapair adds them only to its own shares, which the global section stands for. testparm would hide a default value.

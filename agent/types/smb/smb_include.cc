@@ -18,7 +18,8 @@ bool can_be_expanded(const std::string& path) {
          std::filesystem::is_regular_file(path, ignored);
 }
 
-// Without comments, and with the files that it includes in their places. The line stays for one that the server cannot read.
+// Without comments, and with the files that it includes in their places. The line stays for one that the server cannot
+// read.
 std::expected<std::string, std::string> expanded(const std::string& path, int depth) {
   constexpr int kDeepest = 10;
   constexpr std::size_t kLargestBytes = std::size_t{256} << 20U;

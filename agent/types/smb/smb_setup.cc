@@ -27,7 +27,7 @@ std::string file_system_of(const ResourceConfig& mount, const Review& review) {
   if (review.depth == ReviewDepth::file || ::geteuid() != 0 ||
       agent::Resolver(agent::usages_in({*review.pool})).mount_at(mount.parameter("directory")) != nullptr)
     return {};
-  const std::string found = read_superblock(device_behind_tag(mount.parameter("device"))).type;
+  const std::string found = agent::read_superblock(agent::device_behind_tag(mount.parameter("device"))).type;
   return found.empty() ? "auto" : found;
 }
 

@@ -19,7 +19,7 @@ IMAGES = Pool("images", "alpha", "nfs", "disk", "10.9.1.103")
 LOCKS = Pool("locks", "alpha", "nfs", "disk", "10.9.1.104", settings="versions=" + ",".join(VERSIONS))
 OFFICE = Pool("office", "alpha", "smb", "disk", "10.9.1.105")
 CACHING = Pool("caching", "beta", "smb", "disk", "10.9.1.106")
-# By the number of LUNs: a pool as earlier releases wrote it, and one that keeps reservations.
+# By the number of LUNs: a pool that refuses reservations, and one that keeps them.
 TIMED = {count: (Pool(f"old{count}", "alpha", "iscsi", "disk", f"10.9.1.{110 + count}", partitions=count),
                  StatePool(f"new{count}", "alpha", "iscsi", "disk", f"10.9.1.{111 + count}", partitions=count + 1))
          for count in (1, 64)}
@@ -144,7 +144,6 @@ def move_times(pair, given):
     print(f"seconds of hapair pool move --wait, min / median / max, n = {2 * given.trials}\n"
           "| LUNs | Without reservations | With reservations |")
     for count, pools in TIMED.items():
-        pair.change(pools[0].name, lambda resources: parameters(resources, "target").pop("reservations"))
         pair.wait_served(pair.lab.alpha, pools)
         trials = [[pair.move(pool) for pool in pools] for _ in range(2 * given.trials)]
         cells = (f"{min(times):.2f} / {statistics.median(times):.2f} / {max(times):.2f}" for times in zip(*trials))

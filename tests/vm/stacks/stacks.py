@@ -2,7 +2,7 @@
 
 from driver import show
 from vm.labs.stack_pair import Pool
-from vm.stacks import stack_block, stack_files, stack_zfs
+from vm.stacks import stack_block, stack_files, stack_volumes, stack_zfs
 from vm.stacks.stack_story import Story, run_in_lab
 
 STACKS = {
@@ -12,11 +12,12 @@ STACKS = {
     "iscsi": stack_block.ISCSI,
     "nvme": stack_block.NVME,
     "zfs": [stack_zfs.TANK, Pool("zvols", "alpha", "nvme", "zfs", "10.9.1.106")],
+    "volumes": stack_volumes.POOLS,
 }
 STORIES = {"exports": stack_files.ExportsStory, "zfs": stack_zfs.ZfsStory, "iscsi": stack_block.BlockStory,
-           "nvme": stack_block.BlockStory}
+           "nvme": stack_block.BlockStory, "volumes": stack_volumes.VolumesStory}
 # An emulated processor cannot start and monitor more of them within the timeouts.
-GROUPS = (("nfs",), ("zfs",), ("exports", "smb"), ("iscsi", "nvme"))
+GROUPS = (("nfs",), ("zfs",), ("exports", "smb"), ("iscsi", "nvme"), ("volumes",))
 
 
 def scenario(lab, built, given):

@@ -157,7 +157,8 @@ CheckFindings check_files(const std::string& one, const std::string& other) {
   const auto second = agent::load_agent_config(other);
   if (first) {
     const agent::ToolReports reports = agent::ask_tools(agent::usages_in(first->pools));
-    found = agent::check_rules(*first, {.depth = ReviewDepth::planned, .members = reports.members, .caches = reports}).found;
+    found = agent::check_rules(*first, {.depth = ReviewDepth::planned, .members = reports.members, .caches = reports})
+                .found;
   }
   for (const auto* config : {&first, &second}) {
     if (!*config) std::ranges::copy(config->error().lines(), std::back_inserter(found.problems));

@@ -32,13 +32,14 @@ TEST(ServerReload, FailsOnlyForANewRefusal) {
 }
 
 TEST(ServerReload, ClosesOnlySharesWhoseRightsHaveChanged) {
-  const ShareChanges changes =
-      share_changes("[global]\nx = 1\n[a]\nread only = no\n[b]\npath = /b\n[c]\npath = /c\n[d]\npath = /d\n",
-                    "# unresolved: z\n[global]\nx = 1\n[a]\nread only = yes\n[b]\npath = /b\nvalid users = u\n"
-                    "[d]\npath = /d\n[e]\npath = /e\n");
-  EXPECT_FALSE(changes.global);
-  EXPECT_THAT(changes.closed, ElementsAre("a", "c"));
-  EXPECT_THAT(changes.rechecked, ElementsAre("b"));
+  const ShareChanges changes = share_changes(
+      "\n[global]\n[a]\nread only = No\n[b]\npath = /b\n[c]\npath = /c\n[d]\npath = /d\n"
+      "[f]\nread only = No\n[g]\nforce user = x\n",
+      "\n[global]\n[a]\n[b]\npath = /b\nvalid users = u\n[d]\npath = /d\ncomment = new\n[e]\npath = /e\n"
+      "[f]\nread list = S-1-1-0\n[g]\nforce user = x\nvalid users = u\n");
+  EXPECT_FALSE(changes.hosts);
+  EXPECT_THAT(changes.closed, ElementsAre("a", "c", "g"));
+  EXPECT_THAT(changes.rechecked, ElementsAre("b", "f"));
 }
 
 TEST(PoolAccounts, KeepTheirIdsAndHaveThisText) {

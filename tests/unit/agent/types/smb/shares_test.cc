@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/base/os/folders.h"
+#include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/included_shares.h"
 #include "agent/types/smb/samba_config.h"
 #include "agent/types/smb/smb_settings.h"
@@ -25,9 +26,10 @@ TEST(Shares, BecomeSectionsWithTheirOwnFolders) {
           .value();
   EXPECT_TRUE(text.contains("sync always = yes\n"));
   EXPECT_TRUE(text.contains("hosts allow = 127.0.0.1 10.1.0.0/24 .example.org\nhostname lookups = yes\n"));
-  EXPECT_TRUE(text.ends_with("[Team Files]\npath = " + folder / "a/b" +
-                             "\nread only = yes\nbrowseable = no\nvalid users = \"@LAB\\Domain Users\" \"bob\"\n"
-                             "write list = \"bob\"\n"))
+  EXPECT_TRUE(
+      text.ends_with("[Team Files]\npath = " + folder / "a/b" +
+                     "\nread only = yes\nbrowseable = no\nvalid users = \"@LAB\\Domain Users\" \"bob\"\n"
+                     "invalid users =\nread list = S-1-1-0\nwrite list = \"bob\"\nhosts allow =\nhosts deny =\n"))
       << text;
   EXPECT_TRUE(std::filesystem::is_directory(folder / "docs"));
 }
@@ -74,6 +76,34 @@ TEST(IncludedShares, LeaveOutThoseWithoutFilesAndThePoolsOwn) {
                                "[printer]\npath = /var/x\nprintable = Yes\n[proxy]\nmsdfs proxy = \\a\\b\npath = /x\n",
                                server_with({}))
                   .empty());
+}
+
+TEST(IncludedSettings, ThatCannotApplyAreRefusedByName) {
+  const SmbServer server = parse_smb_server(server_with({{"shares", "Team Büro(user=al)"}, {"clients", "10.0.0.1"}}));
+  const std::map<std::string, std::vector<std::string>> refused{
+      {"[globals]",
+       {"Bind Interfaces Only = true", "smb ports = 139", "private dir = /x", "passdb backend = tdbsam:/x",
+        "security = ads", "include = registry", "registry shares = yes", "config file = /x",
+        "username map = /etc/samba/users", "hosts deny = a"}},
+      {"[other]", {"include = /x/%U.conf", "include = /missing", "include = relative"}},
+      {"[teamBÜRO] ; note", {"writeable = no", "directory = /x", "valid users = bob", "copy = other"}}};
+  for (const auto& [title, lines] : refused) {
+    for (const std::string& line : lines) {
+      const std::vector<std::string> found =
+          refused_settings(server, "/d", title + "\n" + line + "\n[last]\nallow hosts = b\n");
+      ASSERT_EQ(found.size(), 1U) << line;
+      EXPECT_TRUE(found.front().starts_with(shown(line))) << found.front();
+    }
+  }
+}
+
+TEST(IncludedSettings, OfAUsualServerAreAccepted) {
+  const std::string text =
+      "workgroup = HOME\nserver role = standalone server\ninterfaces = eth0\nbind interfaces only = no\n"
+      "smb ports = 139 445\npassdb backend = tdbsam\ninclude = /d/on-pool.conf\n"
+      "[docs]\nvalid users = al\ncomment = a \\\npath = /x\n[\xff]\npath = /d/x\nread only = yes\n";
+  EXPECT_EQ(refused_settings(parse_smb_server(server_with({})), "/d", text), std::vector<std::string>());
+  EXPECT_EQ(refused_settings(parse_smb_server(server_with({{"realm", "ad.test"}})), "/d", text).size(), 2U);
 }
 
 TEST(Shares, TextCannotAddASettingOrLeaveThePool) {
