@@ -56,6 +56,7 @@ class Rules(WithFolder):
 
     def test_each_lun_is_judged_by_its_volume(self):
         for service, client in CLIENTS.items():
+            self.file.unlink(missing_ok=True)
             pool = f"lvm=vg/data,lun=/dev/vg/more,service={service},clients={client}"
             for kind, refused in (("linear|", False), ("thin|", True), ("vdo|", True), ("writecache|", True),
                                   ("cache|writeback", True), ("cache|writethrough", False)):
