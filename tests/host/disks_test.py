@@ -281,7 +281,7 @@ class Checks(unittest.TestCase):
         for more, refused in (({}, False), ({"tgt_bsoflags": "direct"}, False), ({"tgt_bstype": "aio"}, True)):
             found = self.check(scripted("one"), self.lun("/srv/lun.img", **more))
             self.assertEqual("can lose acknowledged writes" in " ".join(found["problems"]), refused, more)
-            self.assertNotIn("can lose acknowledged writes", " ".join(found["warnings"]))
+            self.assertNotIn("can lose acknowledged writes", " ".join(found.get("warnings", [])))
 
     def test_a_cache_is_unknown_if_lvm_does_not_answer(self):
         group = {"name": "group", "type": "ocf:heartbeat:LVM-activate",

@@ -84,6 +84,8 @@ class Recipe(WithPair):
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"get copy {data}.back; mkdir new", carol))
         self.assertEqual(data.with_suffix(".back").read_bytes(), data.read_bytes())
         self.assertEqual(pair.shell("beta", "stat -c %u /var/lib/office/office/*").split(), ["70000", "70000"])
+        pair.hapair("beta", "pool", "remove-user", "office", "carol")
+        self.assertIn("NT_STATUS_LOGON_FAILURE", pair.smbclient(f"{OFFICE}/office", "ls", carol))
 
     def open_released_pool(self, release):
         pair = self.pair

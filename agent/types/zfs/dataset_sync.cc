@@ -4,12 +4,14 @@
 #include <filesystem>
 #include <map>
 #include "agent/base/os/run_to_end.h"
-#include "agent/base/os/text.h"
 #include "agent/storage/mount_table.h"
 #include "agent/types/files/settings.h"
+#include "agent/types/zfs/volume_name.h"
 
 namespace hapair::files {
 namespace {
+
+using agent::without_partition;
 
 std::vector<std::string> exported_datasets(const std::vector<std::string>& devices, const std::string& folder) {
   constexpr std::string_view kVolumes = "/dev/zvol/";
@@ -23,14 +25,6 @@ std::vector<std::string> exported_datasets(const std::vector<std::string>& devic
   }
   std::erase_if(names, [](const std::string& name) { return name.contains('@'); });  // snapshots are read-only
   return names;
-}
-
-// udev names a volume's partition "VOLUME-part1".
-std::string without_partition(const std::string& name) {
-  constexpr std::string_view kSuffix = "-part";
-  const std::size_t at = name.rfind(kSuffix);
-  return at != std::string::npos && parse_number<unsigned>(name.substr(at + kSuffix.size())) ? name.substr(0, at)
-                                                                                             : name;
 }
 
 std::map<std::string, std::string> sync_values_in(const std::string& output) {

@@ -1,6 +1,7 @@
 // ZFS pools as a storage layer.
 #include <fmt/core.h>
 #include "agent/storage/layer.h"
+#include "agent/types/zfs/volume_name.h"
 #include "agent/types/zfs/zfs_identity.h"
 #include "agent/types/zfs/zfs_members.h"
 #include "agent/types/zfs/zfs_output.h"
@@ -62,9 +63,7 @@ class ZfsLayer final : public StorageLayer {
     if (reports.unanswered.contains("zfs/" + name.substr(0, name.find('/'))))
       return unknown_cache(name, "zfs get sync");
     auto found = reports.cache_settings.find("zfs/" + name);
-    // A volume's partition is "VOLUME/part1" in a location, and "VOLUME-part1" in a path.
-    if (const std::size_t part = name.rfind("part"); found == reports.cache_settings.end() && part != name.npos)
-      found = reports.cache_settings.find("zfs/" + name.substr(0, part - 1));
+    if (found == reports.cache_settings.end()) found = reports.cache_settings.find("zfs/" + without_partition(name));
     if (found == reports.cache_settings.end()) return {};
     const std::string dataset = found->first.substr(found->first.find('/') + 1);
     if (use == CacheUse::flushed)
