@@ -45,7 +45,7 @@ class NvmeSetup final : public BlockSetup {
   ServiceKeys service() const override {
     return {"nvme",
             true,
-            {"clients", "target", "lun", "serial", "transport"},
+            {"clients", "target", "lun", "serial", "transport", "durable"},
             {"clients", "lun"},
             "the names in their /etc/nvme/hostnqn",
             "nqn.2026-01.org.example:host1"};
@@ -63,6 +63,7 @@ class NvmeSetup final : public BlockSetup {
                {{"nqn", nqn},
                 {"serial", in_json(serial.substr(0, 16))},
                 {"hosts", host_list(pool)},
+                {"durable", durable_value(pool)},
                 {"namespaces", disk_list(pool, 1, "uuid=" + uuid)}});
     for (std::size_t i = 0; i < pool.addresses.size(); ++i) {
       add_address(recipe, i, "subsystem");
@@ -74,6 +75,7 @@ class NvmeSetup final : public BlockSetup {
 
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
     keep(old.parameter("nqn"), block::parse_nvme_target(old.settings()), old.parameter("uuid"), pool);
+    keep_durable(old, pool);
   }
 
   std::vector<ShareList> share_lists(const ResourceConfig& resource, const UsedNumbers& used) const override {
