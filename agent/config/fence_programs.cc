@@ -21,11 +21,13 @@ using ccm::ConfigObject;
 // Agents of the fence-agents package that only block a switch port, and those that control a virtual machine.
 constexpr std::array<std::string_view, 4> kBlockAccess{"fence_brocade", "fence_cisco_mds", "fence_sanbox2",
                                                        "fence_ifmib"};
-constexpr std::array<std::string_view, 19> kHypervisors{
-    "fence_aliyun",      "fence_aws",           "fence_azure_arm", "fence_compute", "fence_gce",
-    "fence_kubevirt",    "fence_openstack",     "fence_ovirt",     "fence_pve",     "fence_rhevm",
-    "fence_vbox",        "fence_virsh",         "fence_virt",      "fence_vmware",  "fence_vmware_rest",
-    "fence_vmware_soap", "fence_vmware_vcloud", "fence_xenapi",    "fence_xvm"};
+constexpr auto kHypervisors = std::to_array<std::string_view>(
+    {"fence_aliyun", "fence_aws",    "fence_azure_arm",   "fence_compute",     "fence_docker",
+     "fence_ecloud", "fence_gce",    "fence_ibm_powervs", "fence_ibm_vpc",     "fence_kubevirt",
+     "fence_ldom",   "fence_lpar",   "fence_nutanix_ahv", "fence_openstack",   "fence_ovirt",
+     "fence_pve",    "fence_rhevm",  "fence_skalar",      "fence_vbox",        "fence_virsh",
+     "fence_virt",   "fence_vmware", "fence_vmware_rest", "fence_vmware_soap", "fence_vmware_vcloud",
+     "fence_xenapi", "fence_xvm",    "fence_zvm",         "fence_zvmip"});
 
 void check_fence_options(ConfigObject& device, const ParameterList& options, const ccm::PairConfig& pair) {
   for (const auto& [name, value] : options) {
@@ -114,11 +116,8 @@ bool is_bmc_agent(const FenceDeviceConfig& device) {
 }
 
 ProcessSpec plain_fence_call(const FenceDeviceConfig& device, std::string program, std::string_view action) {
-  std::vector scripts{program};
-  for (const auto& [name, value] : device.options) {
-    const bool runs = name.ends_with("script") || name.ends_with("path");
-    if (std::string file = file_in_option(name, value); runs && !file.empty()) scripts.push_back(std::move(file));
-  }
+  std::vector scripts = scripts_of(device);
+  scripts.push_back(program);
   return {.argv = {std::move(program)},
           .environment = usual_environment(),
           .input = "",

@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include "agent/base/os/file_trust.h"
 #include "agent/base/os/secrets.h"
 #include "agent/types/files/settings.h"
 #include "agent/types/pool_usages.h"
@@ -44,15 +45,26 @@ std::string file_in_option(const std::string& name, const std::string& value) {
   return is_file && !name.starts_with("api") && !name.starts_with("debug") ? value : "";
 }
 
+std::vector<std::string> scripts_of(const FenceDeviceConfig& device) {
+  std::vector<std::string> scripts;
+  for (const auto& [name, value] : device.options) {
+    if ((name.ends_with("script") || name.ends_with("path")) && !file_in_option(name, value).empty())
+      std::ranges::copy(scripts_in(files::split_trimmed(value, " ")), std::back_inserter(scripts));
+  }
+  return scripts;
+}
+
 std::set<std::string> trusted_files(const AgentConfig& config) {
   std::set<std::string> paths;
   for (const AlertAgentConfig& alert : config.alerts) paths.insert(alert.path);
   for (const FenceDeviceConfig& device : config.fencing.devices) {
+    std::ranges::copy(scripts_of(device), std::inserter(paths, paths.end()));
     if (device.kind == FenceKind::agent) paths.insert(device.program);
     for (const auto& [name, value] : device.options) paths.insert(file_in_option(name, value));
   }
   for (const PoolConfig& pool : config.pools) {
-    for (const VetoConfig& veto : pool.vetoes) paths.insert(veto.program.front());
+    for (const VetoConfig& veto : pool.vetoes)
+      std::ranges::copy(scripts_in(veto.program), std::inserter(paths, paths.end()));
     for (const Need& need : needs_of(pool)) {
       if (need.kind == Need::Kind::file) paths.insert(need.name);
     }

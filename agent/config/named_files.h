@@ -9,6 +9,8 @@ namespace hapair::agent {
 
 // The file or program in an option of a fence device; empty if the option names none.
 std::string file_in_option(const std::string& name, const std::string& value);
+// The programs in a fence device's options.
+std::vector<std::string> scripts_of(const FenceDeviceConfig& device);
 // The programs that root runs for hapair, and the files that decide what those do. Without the key and what lies on a
 // pool.
 std::set<std::string> trusted_files(const AgentConfig& config);

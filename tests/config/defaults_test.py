@@ -34,6 +34,7 @@ class Defaults(recipes_test.WithAgents):
         done = self.run_init()
         self.assertEqual((done.returncode, self.file.exists()), (USAGE, False))
         self.assertIn("--without fencing", done.stderr)
+        self.assertEqual(self.run_init(*self.fences("fence_scsi")).returncode, USAGE)
         self.assertEqual(self.run_init("--without", "fencing").returncode, 0)
 
     def test_a_hypervisor_needs_reserved_disks_or_consent(self):
@@ -43,17 +44,20 @@ class Defaults(recipes_test.WithAgents):
         self.assertEqual(self.run_init(*self.fences("fence_virsh"), "--without", "suspend-safety").returncode, 0)
         problems = self.check_without(r'"accept_suspend_risk": true', '"accept_suspend_risk": false')["problems"]
         self.assertEqual(sum("accept_suspend_risk" in problem for problem in problems), 1)
-        problems = self.check_without(r'"resources": \[', '"resources": [{"name": "disks", "type": "scsi:reservation"},')
-        self.assertEqual(sum("accept_suspend_risk" in problem for problem in problems["problems"]), 0)
+        reserved = '"resources": [{"name": "disks", "type": "scsi:reservation"},'
+        problems = self.check_without(r'"resources": \[', reserved)["problems"]
+        self.assertEqual(sum("accept_suspend_risk" in problem for problem in problems), 0)
 
     def test_a_file_without_action_switches_the_partner_on_again(self):
         self.run_init(*self.fences("fence_switch"))
-        kinds = {each["kind"] for each in self.check_without(r'"action": "cycle", ')["uncovered"]}
-        self.assertEqual(kinds & {"mains-lost", "stays-off", "storage-stalled"}, {"mains-lost"})
+        for old, new, expected in (('"cycle"', '"off"', {"stays-off"}), ('"action": "off", ', "", set())):
+            kinds = {each["kind"] for each in self.check_without(old, new)["uncovered"]}
+            self.assertEqual(kinds & {"stays-off", "storage-stalled"}, expected)
 
     def test_a_replication_link_without_a_secret_must_be_asked_for(self):
         self.run_init(*self.fences("fence_switch"), pool="drbd=/dev/disk/by-id/x,directory=/srv/p")
-        for old, new, refused in ((', "verify_partner": true', ' /* */', True), (r' /\* \*/', ', "verify_partner": false', False)):
+        for old, new, refused in ((', "verify_partner": true', ' /* */', True),
+                                  (r' /\* \*/', ', "verify_partner": false', False)):
             problems = self.check_without(old, new)["problems"]
             self.assertEqual(any("verify_partner" in problem for problem in problems), refused, problems)
 

@@ -251,7 +251,7 @@ class Flags(Start):
     def test_an_unusable_fence_agent_covers_nothing(self):
         agent = os.path.join(self.files.folder, "fence_scsi")
         os.symlink("/bin/true", agent)
-        done = self.init("--json", "--fence", f"{agent} plug=beta", without=("--fence",))
+        done = self.init("--json", "--fence", f"{agent} plug=beta", "--without", "fencing", without=("--fence",))
         kinds = [each["kind"] for each in json.loads(done.stdout)["uncovered"]]
         self.assertLessEqual({"partner-down", "mains-lost"}, set(kinds))
 

@@ -81,9 +81,9 @@ class PlainServer:
             run("smbcontrol", "--configfile", self.FILE, "smbd", message)
 
 
-def connect(server, host, user, share):
+def connect(server, host, user, share, port=445):
     """Returns None if the server refuses the host, the user or the share."""
-    connection = socket.create_connection((server, 445), 60, (host, 0))
+    connection = socket.create_connection((server, port), 60, (host, 0))
     try:
         return Smb2Client(connection, share, user, PASSWORD_HASH)
     except (ConnectionError, struct.error):

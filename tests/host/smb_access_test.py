@@ -103,6 +103,22 @@ class Meaning(unittest.TestCase):
         self.assertEqual([connect(POOL_SERVER, host, "alice", "IPC$") is not None for host in HOSTS],
                          [False, True, False])
 
+    def test_lists_that_cannot_all_apply_admit_no_further_host(self):
+        first, second, third = HOSTS
+        empty_folder()
+        self.pool.configure(f"hosts deny = {first}\n{WRITABLE}hosts allow = 10.0.0.\n", clients=f"{first} {second}")
+        self.assertEqual([[host for host in HOSTS if self.rights(POOL_SERVER, host, "alice", share) != "none"]
+                          for share in ("docs", "data")], [[second], []])
+        self.assertIn("admits nobody", self.pool.act("monitor").stderr)
+
+    def test_a_typo_in_the_file_fails_no_other_change(self):
+        empty_folder()
+        self.pool.configure(WRITABLE)
+        self.pool.configure("guest ok = maybe\n", clients=HOSTS[0])
+        self.assertEqual([self.rights(POOL_SERVER, host, "alice") for host in HOSTS[:2]], ["write", "none"])
+        done = self.pool.act("monitor")
+        self.assertEqual((done.returncode, "Samba cannot read" in done.stderr), (DEGRADED, True))
+
     def test_paths(self):
         def observe(server):
             (DATA / "alice").mkdir()
@@ -174,6 +190,23 @@ class Removal(unittest.TestCase):
                 loser, keeper = self.open_file("alice", HOSTS[1]), self.open_file("alice", share="docs")
                 self.pool.configure(**after)
                 self.assert_removed(loser, keeper)
+
+    def test_a_host_on_another_port(self):
+        included = f"smb ports = 445 4455\n{WRITABLE}"
+        self.pool.act("stop")
+        self.pool.configure(included)
+        run("sh", "-ec", f"ip -n smb link set service up; ip -n smb address replace {POOL_SERVER}/24 dev service")
+        client = connect(POOL_SERVER, HOSTS[1], "bob", "data", 4455)
+        self.addCleanup(client.disconnect)
+        self.assertEqual((client.open(name="file"), client.write(b"before")), (OK, OK))
+        self.pool.configure(included, clients=HOSTS[0])
+        self.assert_removed(client)
+
+    def test_a_changed_map_of_user_names(self):
+        self.pool.configure(f"username map = /dev/null\n{WRITABLE}")
+        client = self.open_file("bob")
+        self.pool.configure(WRITABLE)
+        self.assert_removed(client)
 
     def test_an_edit_of_the_included_file(self):
         for before, after in ((WRITABLE, "valid users = alice\n" + WRITABLE), (WRITABLE, WRITABLE + "read list = bob"),

@@ -1,8 +1,11 @@
 #include "agent/base/os/file_trust.h"
 
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -24,7 +27,7 @@ struct stat status_of(const char* path) {
 }
 
 // In a user namespace, the real root appears only as the owner of "/".
-bool others_can_change(const struct stat& info) {
+bool others_can_change(const char* path, const struct stat& info) {
   static const struct stat kProgram = status_of("/proc/self/exe");
   static const struct stat kRoot = status_of("/");
   if (info.st_uid != 0 && info.st_uid != ::geteuid() && info.st_uid != kProgram.st_uid && info.st_uid != kRoot.st_uid)
@@ -33,7 +36,10 @@ bool others_can_change(const struct stat& info) {
   if (S_ISLNK(info.st_mode) || (S_ISDIR(info.st_mode) && (info.st_mode & S_ISVTX) != 0)) return false;
   const bool trusted_group = info.st_gid == 0 || info.st_gid == ::getegid() ||
                              (info.st_gid == kProgram.st_gid && (kProgram.st_mode & S_IWGRP) != 0);
-  return (info.st_mode & S_IWOTH) != 0 || ((info.st_mode & S_IWGRP) != 0 && !trusted_group);
+  if ((info.st_mode & S_IWOTH) != 0) return true;
+  // With an ACL, the group's bits are the limit for all of its users and groups.
+  return (info.st_mode & S_IWGRP) != 0 &&
+         (!trusted_group || ::getxattr(path, "system.posix_acl_access", nullptr, 0) > 0);
 }
 
 // Returns the first entry on the way to the file that others can change, or nothing.
@@ -43,7 +49,7 @@ std::string open_entry(const std::filesystem::path& path, int& links_left) {
     entry /= part;
     struct stat info{};
     if (::lstat(entry.c_str(), &info) != 0) break;
-    if (others_can_change(info)) return entry;
+    if (others_can_change(entry.c_str(), info)) return entry;
     if (!S_ISLNK(info.st_mode) || --links_left < 0) continue;
     std::error_code ignored;
     if (auto found = open_entry(entry.parent_path() / std::filesystem::read_symlink(entry, ignored), links_left);
@@ -62,6 +68,19 @@ std::expected<void, std::string> check_trusted(const std::string& path) {
   const std::string word = shell_quoted(entry);
   return std::unexpected("other accounts can change " + path + "; move it, or run: chown -h root " + word +
                          " && chmod go-w " + word);
+}
+
+std::vector<std::string> scripts_in(const std::vector<std::string>& command) {
+  constexpr std::array kInterpreters{"sh", "bash", "dash", "ksh", "zsh", "env", "python", "perl", "ruby", "expect"};
+  std::vector<std::string> scripts;
+  for (const std::string& word : command) {
+    std::string name = word.substr(word.rfind('/') + 1);
+    name.erase(name.find_last_not_of("0123456789.") + 1);
+    if (!word.starts_with('/')) continue;
+    scripts.push_back(word.substr(0, word.find(' ')));
+    if (std::ranges::count(kInterpreters, name) == 0) break;
+  }
+  return scripts;
 }
 
 int run_if_trusted(const std::string& program) {

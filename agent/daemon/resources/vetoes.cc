@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/base/os/file_trust.h"
 #include "agent/base/os/process_table.h"
 #include "agent/base/os/secrets.h"
 #include "ccm/base/check.h"
@@ -72,7 +73,7 @@ void Vetoes::run_next(PoolIndex pool) {
       .input = "",
       .timeout = veto.timeout,
       .what = config.name.text() + " veto " + veto.name,
-      .scripts = {veto.program.front()},
+      .scripts = scripts_in(veto.program),
       .patient = true};
   round.running = runner_->run(std::move(spec), [this, pool](const ProcessResult& result) { answered(pool, result); });
 }

@@ -199,7 +199,8 @@ class DrbdSetup final : public TypeSetup {
 
   // The nodes must change this together, or their link stays down.
   void keep_identity(const ResourceConfig& old, PlannedPool& pool) const override {
-    if (old.type == agent::kDrbdType) pool.verify_partner = old.parameter("verify_partner");
+    const std::string given = old.parameter("verify_partner");
+    if (old.type == agent::kDrbdType && (given.empty() || given == "false")) pool.verify_partner = given;
   }
 
   Checked grow(const ResourceConfig& resource, Growth& growth) const override {

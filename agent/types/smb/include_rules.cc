@@ -75,8 +75,8 @@ std::vector<std::string> refused_settings(const SmbServer& server, const std::st
       if (objection.empty() && section.is_global()) objection = global_objection(server, name, value);
       if (has_too_many_lists && section.is_global() && is_host_list(name))
         objection =
-            "cannot apply beside both the parameter clients and a share's own list; remove it, and put the hosts "
-            "that it admits into clients";
+            "cannot apply beside both the parameter clients and a share's own list, so that share admits nobody; "
+            "remove it, and put the hosts that it admits into clients";
       if (objection.empty() && own != nullptr) objection = share_objection(*own, name);
       if (!objection.empty()) sentences.push_back(shown(line) + " " + objection);
     }

@@ -46,12 +46,12 @@ bool is_homes(const std::string& share) { return is_same_section(share, "homes")
 // By the client's address, the processes that serve it. A client that has not logged in yet counts too.
 std::map<std::string, std::set<std::string>> connected_hosts(Changes& changes) {
   constexpr std::size_t kPeerColumn = 3;
-  Child sockets({"ss", "-Htnp", "state", "established", "sport = :445"});
+  Child sockets({"ss", "-Htnp", "state", "established"});
   changes.wait(sockets);
   std::map<std::string, std::set<std::string>> hosts;
   for (const std::string& line : entries_of(sockets.output())) {
     const std::vector<std::string> words = split_trimmed(line, " \t");
-    if (words.size() <= kPeerColumn) continue;
+    if (words.size() <= kPeerColumn || !line.contains("((\"smbd")) continue;
     const auto host = parse_client_host(words[kPeerColumn].substr(0, words[kPeerColumn].rfind(':')));
     if (!host) continue;
     std::set<std::string>& processes = hosts[host->text];
@@ -111,6 +111,8 @@ ShareChanges share_changes(const std::string& applied, const std::string& wanted
   for (const SambaSection& old : effective_sections(applied)) {
     const SambaSection* next = find_section(sections, old.name);
     changes.hosts |= next != nullptr && differ_in(old, *next, {"hostsallow", "hostsdeny", "hostnamelookups"});
+    changes.logins |= old.is_global() && next != nullptr &&
+                      differ_in(old, *next, {"usernamemap", "usernamemapscript", "maptoguest", "guestaccount"});
     if (old.is_global()) continue;
     if (next == nullptr || (is_homes(old.name) && differ_in(old, *next, {"hostsallow", "hostsdeny"})) ||
         differ_in(old, *next,
@@ -130,7 +132,8 @@ void reload_samba(const Settings& settings, const std::string& applied, const st
   const std::string after = testparm_output({wanted}, "\n[global]\n", changes);
   if (!changes.ok()) return;
   const ShareChanges changed = share_changes(before, after);
-  if (std::ranges::any_of(changed.closed, is_homes)) end_sessions([](const std::string&) { return true; }, changes);
+  if (changed.logins || std::ranges::any_of(changed.closed, is_homes))
+    end_sessions([](const std::string&) { return true; }, changes);
   for (const std::string& name : changed.closed) changes.run({"smbcontrol", "smbd", "close-share", "--", name});
   for (const std::string& name : changed.rechecked)
     changes.run({"smbcontrol", "smbd", "close-denied-share", "--", name});

@@ -11,6 +11,7 @@ namespace hapair::files {
 
 struct ShareChanges {
   bool hosts = false;
+  bool logins = false;                   // a name may now stand for another user
   std::vector<std::string> closed{};     // their open files may allow more than the share now does
   std::vector<std::string> rechecked{};  // smbd can tell which of their clients have other rights now
 };

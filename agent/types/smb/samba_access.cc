@@ -46,7 +46,7 @@ SambaAccess::SambaAccess(const SambaSections& written, SambaSections effective, 
       clients_(std::move(clients)),
       strangers_(std::move(strangers)),
       complete_(!has_unseen_settings(written)),
-      takes_server_lists_(complete_ && !clients_.empty() && !needs_three_host_lists(written)) {}
+      takes_server_lists_(!clients_.empty()) {}
 
 // Samba replaces the path of IPC$, through which clients list the shares.
 std::string SambaAccess::of_server() const {
@@ -58,11 +58,11 @@ std::string SambaAccess::of_server() const {
 std::string SambaAccess::of_own_share(const SmbShare& share) const {
   std::vector<std::string> admitted = share.users;
   if (!admitted.empty()) admitted.insert(admitted.end(), share.writers.begin(), share.writers.end());
-  if (!complete_)
-    return (admitted.empty() ? "" : list_setting("valid users", quoted_names(admitted))) +
-           list_setting("write list", quoted_names(share.writers));
   const SambaSection* extension = find_section(included_, share.name);
   SambaSection section = extension != nullptr ? *extension : included_.front();
+  if (!complete_)
+    return (admitted.empty() ? "" : list_setting("valid users", quoted_names(admitted))) +
+           list_setting("write list", quoted_names(share.writers)) + moved_host_lists(section);
   section.values["readonly"] = share.read_only ? "Yes" : "No";
   section.values["writelist"] = quoted_names(share.writers);
   if (!admitted.empty()) section.values["validusers"] = quoted_names(admitted);
@@ -70,13 +70,22 @@ std::string SambaAccess::of_own_share(const SmbShare& share) const {
 }
 
 std::string SambaAccess::of_included_share(const SambaSection& share) const {
-  if (!complete_) return {};
-  const bool gets_global_lists = takes_server_lists_ && has_host_list(included_.front());
+  if (!complete_) return moved_host_lists(share);
+  const std::string moved = moved_host_lists(share);
   return list_setting("valid users", share.value("validusers")) +
          list_setting("invalid users", std::string(trimmed(share.value("invalidusers") + " " + strangers_))) +
          list_setting("read list", share.value("readonly") == "No" ? share.value("readlist") : kEveryUser) +
-         list_setting("write list", share.value("writelist")) +
-         host_lists(gets_global_lists ? included_.front() : share);
+         list_setting("write list", share.value("writelist")) + (moved.empty() ? host_lists(share) : moved);
+}
+
+// A share that has lists of its own cannot take the global ones too, so it admits nobody.
+std::string SambaAccess::moved_host_lists(const SambaSection& share) const {
+  if (!takes_server_lists_ || !has_host_list(included_.front())) return {};
+  const SambaSection& global = included_.front();
+  const auto is_own = [&](const char* list) {
+    return !share.value(list).empty() && share.value(list) != global.value(list);
+  };
+  return !is_own("hostsallow") && !is_own("hostsdeny") ? host_lists(global) : "hosts allow = 127.0.0.1\nhosts deny =\n";
 }
 
 }  // namespace hapair::files

@@ -31,6 +31,9 @@ class SambaAccess {
   [[nodiscard]] std::string of_included_share(const SambaSection& share) const;
 
  private:
+  // The file's global lists as the share's settings. Empty if they stay where they are.
+  [[nodiscard]] std::string moved_host_lists(const SambaSection& share) const;
+
   SambaSections included_;
   std::string clients_;
   std::string strangers_;

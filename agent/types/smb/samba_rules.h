@@ -12,7 +12,8 @@ std::string required_settings(const SmbServer& server);
 
 struct SmbInclude {
   std::string text;
-  std::string parsed;  // as testparm prints it
+  std::string parsed;                     // as testparm prints it
+  std::vector<std::string> distrusted{};  // a sentence for each nested file or program that others can change
 };
 
 struct IncludeOverrides {

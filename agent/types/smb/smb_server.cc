@@ -12,6 +12,7 @@
 #include "agent/types/files/mount_watch.h"
 #include "agent/types/files/server_agent.h"
 #include "agent/types/files/server_processes.h"
+#include "agent/types/files/stable_hash.h"
 #include "agent/types/files/state_folder.h"
 #include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/included_shares.h"
@@ -108,7 +109,8 @@ class SambaServer final : public PoolServer {
     if (std::string problem = smbd_problem(); !problem.empty()) return problem;
     if (std::string problem = has_persistent_handles() ? persistent_handles_problem() : ""; !problem.empty())
       return problem;
-    const auto include = included();
+    const std::string path = context_.settings("include");
+    const auto include = path.starts_with('/') ? read_include(path) : SmbInclude();
     return include ? "" : include.error();
   }
 
@@ -188,6 +190,7 @@ class SambaServer final : public PoolServer {
       start_daemons(changes);
     }
     if (!changes.ok()) return result_of(changes.problem());
+    upkeep.fail(include_problem_);
     upkeep.check(record_shares());
     negotiate();
     for (const IncludedShare& share : included_shares_) {
@@ -218,9 +221,18 @@ class SambaServer final : public PoolServer {
     serve_pool_accounts(node_files_, changes);
   }
 
-  [[nodiscard]] std::expected<SmbInclude, std::string> included() const {
+  // A typo in the file must not fail a change of the other parameters, because that would restart a healthy server.
+  // So the last text that Samba accepted stays in use, and the monitor reports the problem.
+  [[nodiscard]] std::expected<SmbInclude, std::string> included() {
     const std::string path = context_.settings("include");
-    return path.starts_with('/') ? read_include(path) : SmbInclude();
+    if (!path.starts_with('/')) return SmbInclude();
+    const std::string copy = "/etc/samba/accepted-" + stable_hash(path) + ".conf";
+    auto include = read_include(path);
+    if (include && content_of(copy) != include->text)
+      std::ignore = replace_file(copy, include->text, Durability::until_reboot, 0600);
+    if (include || !path_exists(copy)) return include;
+    include_problem_ = include.error();
+    return read_include(copy);
   }
 
   [[nodiscard]] std::string folder_file() const { return places_.state + "/folders"; }
@@ -232,6 +244,7 @@ class SambaServer final : public PoolServer {
     if (!include) return std::unexpected(include.error());
     const SmbServer server = parse_smb_server(context_.settings);
     refused_settings_ = refused_settings(server, places_.directory, include->text);
+    std::ranges::copy(include->distrusted, std::back_inserter(refused_settings_));
     included_shares_ = included_shares(server, *include);
     for (IncludedShare& share : included_shares_) {
       std::error_code error;
@@ -331,6 +344,7 @@ class SambaServer final : public PoolServer {
   std::optional<UserCheck> users_;
   std::vector<IncludedShare> included_shares_;
   std::vector<std::string> refused_settings_;
+  std::string include_problem_;
   bool is_applied_ = false;  // the server has those shares
 };
 

@@ -68,6 +68,8 @@ void check_included_settings(const ResourceConfig& resource, const files::SmbSer
        include ? files::refused_settings(server, resource.parameter("directory"), include->text)
                : files::split_trimmed(read_file(saved, kLargestBytes).value_or(""), "\n"))
     review.problem("include", sentence);
+  for (const std::string& sentence : include ? include->distrusted : std::vector<std::string>())
+    review.problem("include", sentence);
 }
 
 // The server's namespace has only the mounts below `directory`, so any other folder is on the node's own disk.

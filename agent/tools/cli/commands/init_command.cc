@@ -13,6 +13,7 @@
 #include <memory>
 
 #include "agent/base/os/secrets.h"
+#include "agent/config/fence_programs.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/config/takeover_timeline.h"
 #include "agent/rules/config_rules.h"
@@ -216,7 +217,12 @@ Taken<bool> take_yes_or_no(const std::string& answer) {
 
 // Empty if each node can prove that the other has stopped, or the operator accepts a pair without that.
 std::string refuse_without_proof(const InitOptions& options, const PairPlan& plan, Dialog& dialog) {
-  const bool has_proof = (plan.against_partner && plan.against_node) || plan.fences_by_disks || !plan.watchdog.empty();
+  const auto is_usable = [](const std::optional<PlannedFence>& fence) {
+    return fence &&
+           agent::proof_of_agent(fence->agent.substr(fence->agent.rfind('/') + 1)) != agent::StatusMeaning::unusable;
+  };
+  const bool has_proof = (is_usable(plan.against_partner) && is_usable(plan.against_node)) || plan.fences_by_disks ||
+                         !plan.watchdog.empty();
   if (has_proof || std::ranges::count(options.without, "fencing") > 0) return {};
   if (dialog.has_asked() &&
       dialog.ask("Without a fence device, no takeover is automatic. Go on", "no", take_yes_or_no).value_or(false))

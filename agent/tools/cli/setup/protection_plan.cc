@@ -143,7 +143,7 @@ std::vector<std::string> plan_protection(const NodeSurvey& survey, const Protect
   plan.powers_on =
       wanted("power-on") && (proof == agent::StatusMeaning::power || proof == agent::StatusMeaning::machine);
   if (plan.powers_on) choices.emplace_back("A node that hapair switches off is switched on again.");
-  plan.accepts_suspend_risk = !wanted("suspend-safety");
+  plan.accepts_suspend_risk = !wanted("suspend-safety") && proof == agent::StatusMeaning::machine;
   return choices;
 }
 

@@ -72,7 +72,7 @@ TEST_F(AgentConfigFile, TheLeastConfigurationGetsTheDocumentedDefaults) {
   ASSERT_EQ(config->fencing.devices.size(), 1U);
   const FenceDeviceConfig& device = config->fencing.devices.front();
   EXPECT_EQ(device.program, folder_ / "sbin/fence_ipmilan");
-  EXPECT_EQ(device.action, FenceAction::off);
+  EXPECT_EQ(device.action, FenceAction::cycle);
   EXPECT_EQ(device.timeout, milliseconds(20'000));
   EXPECT_THAT(device.options, ElementsAre(std::pair("ip", "10.0.0.9"), std::pair("plug", "beta")));
 }

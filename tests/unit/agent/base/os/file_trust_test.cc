@@ -3,8 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
+#include <array>
+#include <cstdint>
 #include <filesystem>
 
 #include "tests/unit/agent/temp_folder.h"
@@ -54,6 +57,23 @@ TEST_F(FileTrust, RefusesAnotherOwnerAndAWritingGroup) {
   EXPECT_EQ(cause(script_), "");
   ::chmod(script_.c_str(), 0770);
   EXPECT_NE(cause(script_), "");
+}
+
+TEST_F(FileTrust, RefusesAnAclThatLetsAnotherUserWrite) {
+  // The version, and then each entry's tag and rights, and its ID.
+  constexpr std::uint32_t kNoId = 0xffffffff;
+  constexpr std::array<std::uint32_t, 11> kAcl{2,     0x70001, kNoId, 0x70002, 54321, 0x50004,
+                                               kNoId, 0x70010, kNoId, 0x50020, kNoId};
+  if (::setxattr(script_.c_str(), "system.posix_acl_access", kAcl.data(), sizeof kAcl, 0) != 0)
+    GTEST_SKIP() << "needs ACLs";
+  EXPECT_NE(cause(script_), "");
+}
+
+TEST(ScriptsInACommand, IncludeThatOfAnInterpreterButNoOtherArgument) {
+  using testing::ElementsAre;
+  EXPECT_THAT(scripts_in({"/usr/bin/python3.11", "-B", "/etc/veto", "/srv/a"}),
+              ElementsAre("/usr/bin/python3.11", "/etc/veto"));
+  EXPECT_THAT(scripts_in({"/etc/veto", "/srv/a"}), ElementsAre("/etc/veto"));
 }
 
 }  // namespace

@@ -143,7 +143,7 @@ TEST_F(TheAlertAgents, ThatAreGoneAreAFailure) {
   std::filesystem::remove(configs_[0].path);
   agents().send(lost());
   ASSERT_TRUE(until([&] { return !troubles_.empty(); }));
-  EXPECT_THAT(troubles_[0], HasSubstr(configs_[0].path + ": not found"));
+  EXPECT_THAT(troubles_[0], HasSubstr("No such file or directory"));
 }
 
 // What the loop does at once comes first: a claim, a fence, the word to the partner.

@@ -479,7 +479,7 @@ TEST_F(TheHapairCommand, SaysWhereAFenceAgentHasNoStatus) {
   const std::string agent =
       folder_.write_script("fence_blind",
                            "[ \"$*\" = '-o metadata' ] || exit 1; echo '<resource-agent><actions><action "
-                           "name=\"off\"/></actions></resource-agent>'");
+                           "name=\"off\"/><action name=\"on\"/></actions></resource-agent>'");
   const std::string file =
       folder_.write("fenced.json",
                     "{\"pair\":\"lab\",\"node\":\"alpha\",\"partner\":\"beta\",\"ccm\":{\"rails\":[{\"name\":\"r0\","
