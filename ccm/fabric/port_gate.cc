@@ -70,7 +70,7 @@ PortChallenge PortGate::challenge(const PortToken& shown) const {
 
 std::optional<Key> PortGate::admit(const PortToken& shown) {
   if (!challenges_) return std::nullopt;
-  const Key key = derived(secret_, kConnection, std::bit_cast<SignedNonce>(shown).nonce, challenge_);
+  Key key = derived(secret_, kConnection, std::bit_cast<SignedNonce>(shown).nonce, challenge_);
   draw(*random_, challenge_);
   return key;
 }

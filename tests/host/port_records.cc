@@ -3,6 +3,7 @@
 // usage: port_records SOCKET ring|direct send|receive FILE
 // The sender writes each record, reads it back and announces it with a message. No record is tried twice, so nothing
 // repairs a wrong byte. At SIGTERM, FILE gets the receiver's memory, or what the sender has read back.
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
@@ -29,7 +30,7 @@ void post_record(hapair_client* client, std::size_t record) {
   const std::string text = text_for(record);
   const std::size_t offset = record * kRecordBytes;
   unsigned char* const source = hapair_port_staging(client, 0, nullptr);
-  for (std::size_t at = 0; at < kRecordBytes; at += text.size()) std::memcpy(source + at, text.data(), text.size());
+  for (std::size_t at = 0; at < kRecordBytes; at += text.size()) std::ranges::copy(text, source + at);
   unsigned char* const copy = hapair_port_memory(client, 0, nullptr) + offset;
   for (const int result : {hapair_port_write(client, 0, 0, source, kRecordBytes, offset),
                            hapair_port_read(client, 0, 0, copy, kRecordBytes, offset),

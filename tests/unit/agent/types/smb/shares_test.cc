@@ -90,7 +90,7 @@ TEST(IncludedSettings, ThatCannotApplyAreRefusedByName) {
   for (const auto& [title, lines] : refused) {
     for (const std::string& line : lines) {
       const std::vector<std::string> found =
-          refused_settings(server, "/d", title + "\n" + line + "\n[last]\nallow hosts = b\n");
+          refused_settings(server, "/d", (title + "\n").append(line).append("\n[last]\nallow hosts = b\n"));
       ASSERT_EQ(found.size(), 1U) << line;
       EXPECT_TRUE(found.front().starts_with(shown(line))) << found.front();
     }
