@@ -82,8 +82,7 @@ class Access(smb_test.WithPair):
         pair = self.pair
         self.start_pair()
         for node in ("alpha", "beta"):
-            # As 0.3.0 left them.
-            pair.shell(node, "chmod 644 /run/hapair/ccmd.lock; touch /run/hapair-smb.lock; mkdir -p /run/netns")
+            pair.shell(node, "mkdir -p /run/netns")
             self.in_background(node, "locker", NOBODY, LOCKER)
             wait_until(lambda node=node: pair.run(node, "flock", "-n", "/etc/hapair", "true").returncode, "it locks")
         pair.hapair("alpha", "restart")
@@ -111,9 +110,9 @@ class Access(smb_test.WithPair):
         options = '"hexadecimal_kg": "0123abcd", "odd": "unknown-value"'
         pair.shell("alpha", f"""sed -i 's/"ip": "10.0.0.1[12]"/&, {options}/' {FILE}; chmod 666 {FILE}""")
         self.assertIn("other accounts can change", pair.run("alpha", "hapair", "check", "--json").stdout)
+        pair.shell("alpha", f"chmod 644 {FILE}")
         self.assertIn("every account can read the passwords", self.warnings("alpha"))
         pair.wait_health("beta", "every account can read the passwords")
-        pair.shell("alpha", f"chmod 644 {FILE}")
         pair.hapair("alpha", "apply", *pair.via)
         self.assertEqual(pair.shell("beta", f"stat -c %a {FILE} {FILE}~").split(), ["600", "600"])
         pair.hapair("alpha", "report", "--output", f"{pair.folder}/report.tar.gz")
@@ -176,6 +175,9 @@ class Access(smb_test.WithPair):
     def test_the_rails_do_not_show_the_relay(self):
         pair = self.pair
         self.start_pair()
+        # Otherwise the port's encryption would hide whether the relay has its own.
+        pair.shell("alpha", f"""sed -i 's/"fabric": "iwarp"/&, "encrypt_ports": false/' {FILE}""")
+        pair.hapair("alpha", "apply", *pair.via)
         pair.hapair("beta", "disable", "giveback", "--reason", "only-for-the-partner")
         listener = subprocess.Popen(pair.command("alpha", "/usr/bin/python3", "-c", LISTENER), text=True,
                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE)

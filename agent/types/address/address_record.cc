@@ -1,6 +1,7 @@
 #include "agent/types/address/address_record.h"
 
 #include <arpa/inet.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,6 +24,12 @@ namespace {
 constexpr std::array<const char*, 5> kOriginNames{"", "added", "node", "borrowed", "other-agent"};
 
 std::string record_folder(const std::string& run_dir) { return run_dir + "/addresses"; }
+
+void create_private_folder(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  std::filesystem::create_directories(folder.parent_path(), ignored);
+  ::mkdir(folder.c_str(), 0700);
+}
 
 AddressOrigin origin_in(const std::string& path) {
   std::error_code ignored;
@@ -57,8 +64,7 @@ bool AddressRecord::belongs_to_pool() const {
 std::expected<void, std::string> AddressRecord::set(AddressOrigin origin) const {
   if (origin == origin_in(path_)) return {};
   const std::string unfinished = path_ + "~";
-  std::error_code ignored;
-  std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
+  create_private_folder(std::filesystem::path(path_).parent_path());
   ::unlink(unfinished.c_str());
   if (::symlink(kOriginNames.at(std::to_underlying(origin)), unfinished.c_str()) != 0 ||
       std::rename(unfinished.c_str(), path_.c_str()) != 0)
@@ -98,8 +104,7 @@ void adopt_addresses(const std::string& run_dir, const PoolList& pools, const st
         std::ignore = record.set(AddressOrigin::added);
     }
   }
-  std::error_code ignored;
-  std::filesystem::create_directory(record_folder(run_dir), ignored);
+  create_private_folder(record_folder(run_dir));
 }
 
 void record_other_agents(const std::string& run_dir, const PoolList& pools) {

@@ -132,7 +132,7 @@ TEST(ExportTable, OnlyFoldersThatAnEarlierReleaseHasServedStayUnchecked) {
     EXPECT_EQ(checks(first), (std::vector{false, !was_served}));
     std::ofstream(folder / "state/nfsdcld/main.sqlite").put('x');
     EXPECT_EQ(checks(first + top + "/later *(rw)"), (std::vector{false, !was_served, true}));
-    EXPECT_EQ(checks(top + "/first\\040one *(subtree_check)\n" + top + "/later *(no_subtree_check)"),
+    EXPECT_EQ(checks((top + "/first\\040one *(subtree_check)\n").append(top).append("/later *(no_subtree_check)")),
               (std::vector{false, true, false}));
   }
 }
