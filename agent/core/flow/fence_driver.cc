@@ -170,9 +170,9 @@ void FenceDriver::on_result(Instant now, const FenceReport& report) {
 }
 
 // A slow disk can deliver a heartbeat after its sender has lost power. That would end the proof, and cost another
-// fence. So if the partner was last heard without a rail, a gap in the heartbeats is not yet their end.
+// fence. So if the partner was sending heartbeats until the fence, a gap in them is not yet their end.
 bool FenceDriver::disk_may_lag() const {
-  return view_.config.policy.has_mailbox && partner_.running().last_seen() == heartbeat::Verdict::interconnect_lost;
+  return view_.config.policy.has_mailbox && partner_.running().last_seen() != heartbeat::Verdict::hung;
 }
 
 void FenceDriver::on_verdict(Instant now) {
