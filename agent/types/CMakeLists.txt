@@ -30,7 +30,7 @@ hapair_library(hapair_agent_files UNITY
           nfs/export_ids.cc nfs/export_table.cc nfs/nfs_exports.cc nfs/nfs_options.cc nfs/nfs_versions.cc
           nfs/nested_exports.cc nfs/unchecked_folders.cc
           smb/included_shares.cc smb/samba_config.cc smb/samba_rules.cc smb/share_folders.cc smb/smb_include.cc smb/smb_settings.cc
-          smb/include_rules.cc smb/samba_access.cc smb/samba_sections.cc zfs/dataset_sync.cc
+          smb/include_rules.cc smb/samba_access.cc smb/samba_sections.cc files/dataset_sync.cc
   LINKS fmt::fmt hapair_agent_mounts hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)

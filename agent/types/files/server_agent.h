@@ -2,10 +2,10 @@
 #pragma once
 
 #include <string>
+#include "agent/types/files/dataset_sync.h"
 #include "agent/types/files/ocf_result.h"
 #include "agent/types/files/server_names.h"
 #include "agent/types/files/settings.h"
-#include "agent/types/zfs/dataset_sync.h"
 
 namespace hapair::files {
 

@@ -1,7 +1,7 @@
 // ZFS pools as a storage layer.
 #include <fmt/core.h>
 #include "agent/storage/layer.h"
-#include "agent/types/zfs/volume_name.h"
+#include "agent/types/files/volume_name.h"
 #include "agent/types/zfs/zfs_identity.h"
 #include "agent/types/zfs/zfs_members.h"
 #include "agent/types/zfs/zfs_output.h"

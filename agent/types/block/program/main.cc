@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "agent/types/block/backing_disks.h"
+#include "agent/types/files/dataset_sync.h"
 #include "agent/types/iscsi/lio_target.h"
 #include "agent/types/nvme/nvme_target.h"
-#include "agent/types/zfs/dataset_sync.h"
 #include "ccm/base/escape.h"
 #include "ccm/base/port_eviction.h"
 

@@ -1,4 +1,4 @@
-#include "agent/types/zfs/dataset_sync.h"
+#include "agent/types/files/dataset_sync.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,7 +6,7 @@
 #include "agent/base/os/run_to_end.h"
 #include "agent/storage/mount_table.h"
 #include "agent/types/files/settings.h"
-#include "agent/types/zfs/volume_name.h"
+#include "agent/types/files/volume_name.h"
 
 namespace hapair::files {
 namespace {
