@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "agent/base/os/file_trust.h"
 #include "agent/config/config_hash.h"
 #include "agent/storage/storage_source.h"
 #include "agent/types/address/address_record.h"
@@ -197,7 +198,9 @@ void PoolStorage::after_action(ResourceId id, ResourceAction action, const Actio
 }
 
 // A problem that the pair has already must not block another repair. A conflict must, because a reload acts on it.
+// So must a file that another account could have written, because it names programs that root runs.
 std::vector<std::string> PoolStorage::problems_in(const AgentConfig& next) const {
+  if (const auto trusted = check_trusted(next.source.file()); !trusted) return {trusted.error()};
   const RuleOptions options{
       .members = survey_.reports().members, .active_pools = config_.pools, .caches = survey_.reports()};
   const RuleFindings rules = check_rules(next, options);

@@ -110,6 +110,8 @@ class Access(smb_test.WithPair):
         options = '"hexadecimal_kg": "0123abcd", "odd": "unknown-value"'
         pair.shell("alpha", f"""sed -i 's/"ip": "10.0.0.1[12]"/&, {options}/' {FILE}; chmod 666 {FILE}""")
         self.assertIn("other accounts can change", pair.run("alpha", "hapair", "check", "--json").stdout)
+        refused = pair.run("alpha", "hapair", "reload")
+        self.assertEqual((refused.returncode, "other accounts can change" in refused.stderr), (1, True))
         pair.shell("alpha", f"chmod 644 {FILE}")
         self.assertIn("every account can read the passwords", self.warnings("alpha"))
         pair.wait_health("beta", "every account can read the passwords")

@@ -113,7 +113,7 @@ void add_user_command(CommandLine& line, arguments::Command group) {
                    {78, "configuration error"}},
        .json = false,
        .notes = "Run it as root on the node that serves the pool. It asks for the password, or reads it twice from "
-                "standard input. For an existing user, it sets the password and the groups anew, and ends the user's "
+                "standard input. For an existing user, it replaces the password and the groups, and ends the user's "
                 "connections."},
       run, group);
   command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
