@@ -191,6 +191,8 @@ void Engine::prove(Instant now) {
 
 // Moves the pools on, and then asks for the proofs that are still missing.
 void Engine::act(Instant now) {
+  // A poison order and the storage checks come before the pools' rules, which read them, and again afterwards: a pool
+  // that has just stopped may complete the order, or need a check.
   poisoning_.obey(now);
   storage_.run(now);
   reconciler_.reconcile(now);

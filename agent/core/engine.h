@@ -121,13 +121,13 @@ class Engine {
   StorageWatch storage_{state_, driver_};
   StorageKeeper keeper_{state_, driver_};
   StartGate gate_{state_, keeper_, driver_};
-  FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence,       state_.power,
-                       state_.limit, state_.history, state_.node_lease, state_.fence_waits, driver_};
+  FenceDriver fencing_{state_,       state_.out,     state_.partner,    state_.fence, state_.power,
+                       state_.limit, state_.history, state_.node_lease, state_.waits, driver_};
   ProofKeeper proofs_{state_, state_.out, state_.store, state_.partner};
   PartnerFollower follower_{state_, state_.out, state_.store, state_.ownership, state_.moves, driver_};
   StopRecovery stops_{state_, state_.out, state_.evacuation, state_.basis, state_.resets, driver_};
-  Reconciler reconciler_{state_,       state_.out, state_.source(), state_.placement(),
-                         state_.moves, driver_,    follower_,       stops_};
+  Reconciler reconciler_{state_,  state_.out, state_.source(), state_.placement(), state_.moves, state_.waits,
+                         driver_, follower_,  stops_};
   PoisonHandler poisoning_{state_, state_.out, state_.store, state_.poison, state_.partner, state_.fence, driver_};
   RecordDriver record_{state_, state_.out, state_.store, driver_};
   Shutdown shutdown_{state_, state_.out, state_.lifecycle, driver_, poisoning_, stops_};

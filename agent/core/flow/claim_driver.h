@@ -2,6 +2,8 @@
 // proof or an expired lease permits.
 #pragma once
 
+#include <span>
+
 #include "agent/core/flow/pool_driver.h"
 #include "agent/core/view/engine_state.h"
 
@@ -9,7 +11,8 @@ namespace hapair::agent {
 
 class ClaimDriver {
  public:
-  ClaimDriver(const EngineState& view, Outbox& out, PoolDriver& driver) : view_(view), out_(out), driver_(driver) {}
+  ClaimDriver(const EngineState& view, Outbox& out, std::span<PoolWait> waits, PoolDriver& driver)
+      : view_(view), out_(out), waits_(waits), driver_(driver) {}
 
   // Each returns true if the pool's state changed.
   bool resume_kept(Instant now, PoolIndex pool);
@@ -18,9 +21,9 @@ class ClaimDriver {
   bool claim_if_stuck(Instant now, PoolIndex pool);
   bool review_claim(Instant now, PoolIndex pool);
 
-  void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
-
  private:
+  bool has_lease(Instant now, PoolIndex pool);
+  void await_report(Instant now, PoolIndex pool);
   bool take(Instant now, PoolIndex pool, const DownProof& proof);
   void refuse_unprovable(Instant now, PoolIndex pool);
   [[nodiscard]] bool outbid(PoolIndex pool) const;
@@ -29,6 +32,7 @@ class ClaimDriver {
 
   const EngineState& view_;
   Outbox& out_;
+  std::span<PoolWait> waits_;
   PoolDriver& driver_;
 };
 

@@ -51,8 +51,8 @@ void FenceDriver::settle(Instant now) {
       .any = any_in(view_.pools, PoolState::fencing) || view_.write_holds.any_awaits_proof(),
       .partner_down = partner_.down_at().has_value() || partner_.wants_fence()};
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
-    waits_[i] = claims.any ? view_.rules.decide(now, i) : FenceRule::not_needed;
-    if (!wants_fence(waits_[i])) continue;
+    waits_[i].fence = claims.any ? view_.rules.decide(now, i) : FenceRule::not_needed;
+    if (!wants_fence(waits_[i].fence)) continue;
     const bool too_wide = fence_.in_flight() && !only_disks_ && view_.rules.only_disks(i);
     claims.need_fence |= !too_wide;
   }

@@ -12,8 +12,7 @@ namespace hapair::agent {
 class FenceDriver {
  public:
   FenceDriver(const EngineState& view, Outbox& out, PartnerTracker& partner, FenceCoordinator& fence, PowerPoll& power,
-              FenceLimit& limit, FenceHistory& history, NodeLease& lease, std::span<FenceRule> waits,
-              PoolDriver& driver)
+              FenceLimit& limit, FenceHistory& history, NodeLease& lease, std::span<PoolWait> waits, PoolDriver& driver)
       : view_(view),
         out_(out),
         partner_(partner),
@@ -54,7 +53,7 @@ class FenceDriver {
   FenceLimit& limit_;
   FenceHistory& history_;
   NodeLease& lease_;
-  std::span<FenceRule> waits_;
+  std::span<PoolWait> waits_;
   PoolDriver& driver_;
   bool only_disks_ = false;  // of the last round
 };

@@ -20,13 +20,13 @@ constexpr Duration kStopRetry = std::chrono::seconds(5);
 
 }  // namespace
 
-bool PartnerFollower::follow(Instant now, PoolIndex pool) {
+bool PartnerFollower::follow(Instant now, PoolIndex pool, PoolWait& wait) {
   if (!view_.partner.view()) return false;
   const PoolMachine& machine = view_.pools[pool];
   log_failed_stop(now, pool);
   note_agreed_usage(pool);
   if (ownership_.partner_runs_above(pool)) {
-    if (yield_to_newer_owner(now, pool)) return true;
+    if (yield_to_newer_owner(now, pool, wait)) return true;
   } else if (machine.in(PoolState::serving)) {
     raise_epoch(pool);
   } else if (machine.in(PoolState::released)) {
@@ -59,7 +59,7 @@ void PartnerFollower::log_failed_stop(Instant now, PoolIndex pool) {
   failure_logged_[pool] = failed;
 }
 
-bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
+bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool, PoolWait& wait) {
   const PoolMachine& machine = view_.pools[pool];
   // The partner runs the pool, so probe again and stop whatever runs here, even during maintenance.
   if (machine.held_back() || machine.awaits_retry()) {
@@ -67,7 +67,7 @@ bool PartnerFollower::yield_to_newer_owner(Instant now, PoolIndex pool) {
     return true;
   }
   const bool must_stop = machine.in(PoolState::starting, PoolState::serving) ||
-                         (machine.in(PoolState::failed) && now >= machine.since() + kStopRetry);
+                         (machine.in(PoolState::failed) && !wait.until(now, machine.since() + kStopRetry));
   return must_stop && driver_.fire(now, pool, Trigger{PoolEvent::superseded, out_.new_decision()});
 }
 
@@ -118,11 +118,6 @@ bool PartnerFollower::negotiate(Instant now, PoolIndex pool) {
   if (vetoed && fire(PoolEvent::partner_vetoes)) return true;
   const bool wanted = responds && wants_pool(theirs) && view_.placement().heeds(pool, PoolEvent::partner_wants);
   return moves_.grant_request(pool, wanted, decision) && fire(PoolEvent::partner_wants);
-}
-
-void PartnerFollower::add_wakeups(Wakeup& wakeup, PoolIndex pool) const {
-  if (view_.pools[pool].in(PoolState::failed) && ownership_.partner_runs_above(pool))
-    wakeup.if_ahead(view_.pools[pool].since() + kStopRetry);
 }
 
 }  // namespace hapair::agent

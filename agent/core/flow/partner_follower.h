@@ -15,13 +15,12 @@ class PartnerFollower {
       : view_(view), out_(out), store_(store), ownership_(ownership), moves_(moves), driver_(driver) {}
 
   // Returns true if the pool's state changed.
-  bool follow(Instant now, PoolIndex pool);
-  void add_wakeups(Wakeup& wakeup, PoolIndex pool) const;
+  bool follow(Instant now, PoolIndex pool, PoolWait& wait);
 
  private:
   void note_agreed_usage(PoolIndex pool);
   void log_failed_stop(Instant now, PoolIndex pool);
-  bool yield_to_newer_owner(Instant now, PoolIndex pool);
+  bool yield_to_newer_owner(Instant now, PoolIndex pool, PoolWait& wait);
   void raise_epoch(PoolIndex pool);
   void raise_offer(PoolIndex pool);
   bool negotiate(Instant now, PoolIndex pool);

@@ -45,12 +45,13 @@ void Reconciler::clear_blameless_failure(PoolIndex pool) {
 
 // Tries the rules in order of precedence, until one changes the pool's state.
 bool Reconciler::advance(Instant now, PoolIndex pool) {
+  waits_[pool].restart();
   if (follow_lease(now, pool)) return true;
   if (follow_stop(now, pool)) return true;
-  if (follower_.follow(now, pool)) return true;
+  if (follower_.follow(now, pool, waits_[pool])) return true;
   if (claims_.resume_kept(now, pool)) return true;
   if (claims_.follow_proof(now, pool)) return true;
-  if (driver_.fire(now, pool, placement_.follow_order(now, pool))) return true;
+  if (driver_.fire(now, pool, placement_.follow_order(now, pool, waits_[pool]))) return true;
   if (follow_shutdown(now, pool)) return true;
   if (claims_.claim_if_down(now, pool)) return true;
   if (claims_.claim_if_stuck(now, pool)) return true;
@@ -73,6 +74,7 @@ bool Reconciler::follow_lease(Instant now, PoolIndex pool) {
     driver_.probe(now, pool);
     return true;
   }
+  if (view_.pools[pool].awaits_lease() && !view_.node_lease.allows_permit(now, pool)) waits_[pool].add(Wait::own_lease);
   const std::optional<msg::LeaseLost> loss = node_lease_.loss(now, pool);
   if (!loss) return false;
   const std::uint64_t decision = out_.next_decision();
@@ -144,8 +146,7 @@ void Reconciler::add_wakeups(Wakeup& wakeup) const {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     view_.pools[i].add_wakeups(wakeup);
     leases_.add_wakeups(wakeup, i);
-    follower_.add_wakeups(wakeup, i);
-    claims_.add_wakeups(wakeup, i);
+    wakeup.at(waits_[i].due());
     if (!moves_.pending(i)) wakeup.at(moves_.giveback_at(i));
     wakeup.if_ahead(moves_.network_move_at(i));
     wakeup.if_ahead(moves_.copy_move_at(i));

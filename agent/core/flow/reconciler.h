@@ -3,6 +3,7 @@
 
 #include <bitset>
 #include <optional>
+#include <span>
 
 #include "agent/core/flow/claim_driver.h"
 #include "agent/core/flow/lease_driver.h"
@@ -16,12 +17,13 @@ namespace hapair::agent {
 class Reconciler {
  public:
   Reconciler(const EngineState& view, Outbox& out, LeaseSource& leases, Placement& placement, PlannedMoves& moves,
-             PoolDriver& driver, PartnerFollower& follower, StopRecovery& stops)
+             std::span<PoolWait> waits, PoolDriver& driver, PartnerFollower& follower, StopRecovery& stops)
       : view_(view),
         out_(out),
         leases_(leases),
         placement_(placement),
         moves_(moves),
+        waits_(waits),
         driver_(driver),
         follower_(follower),
         stops_(stops) {}
@@ -47,8 +49,9 @@ class Reconciler {
   LeaseSource& leases_;
   Placement& placement_;
   PlannedMoves& moves_;
+  std::span<PoolWait> waits_;
   PoolDriver& driver_;
-  ClaimDriver claims_{view_, out_, driver_};
+  ClaimDriver claims_{view_, out_, waits_, driver_};
   LeaseDriver node_lease_{view_, out_, driver_};
   PartnerFollower& follower_;
   StopRecovery& stops_;

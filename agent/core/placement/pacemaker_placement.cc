@@ -128,7 +128,7 @@ bool PacemakerPlacement::partner_was_idle(PoolIndex pool) const {
   return false;
 }
 
-std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex pool) {
+std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex pool, PoolWait& wait) {
   const PoolMachine& machine = pools_[pool];
   Order& order = orders_[pool];
   if (order.timeout_at && now >= *order.timeout_at) {
@@ -147,6 +147,12 @@ std::optional<Trigger> PacemakerPlacement::follow_order(Instant now, PoolIndex p
   if (machine.in(PoolState::fencing) && order_is_proof(pool)) {
     return Trigger{PoolEvent::cluster_vouches, machine.decision(),
                    TakeoverPermit::from_order(store_.durable(pool), heartbeat::text_of(partner_.verdict()))};
+  }
+  if (partner_.responds()) {
+    if (const PartnerPool* theirs = partner_.pool(pool); theirs && may_run(*theirs)) wait.add(Wait::partner_demoted);
+  } else if (machine.in(PoolState::unsettled, PoolState::elsewhere, PoolState::released, PoolState::fencing) &&
+             !order_is_proof(pool)) {
+    wait.add(overlapping_pool(pool) ? Wait::other_promoted : Wait::cluster_fence);
   }
   if (!should_request(pool)) return std::nullopt;
   return Trigger{PoolEvent::cluster_order, machine.decision()};

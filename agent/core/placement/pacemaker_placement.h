@@ -39,14 +39,13 @@ class PacemakerPlacement final : public Placement {
   [[nodiscard]] ClusterOrder order(PoolIndex pool) const override {
     return orders_[pool].promoted ? ClusterOrder::promoted : ClusterOrder::demoted;
   }
-  [[nodiscard]] bool order_is_proof(PoolIndex pool) const override;
   [[nodiscard]] std::optional<PoolIndex> overlapping_pool(PoolIndex pool) const override;
   [[nodiscard]] bool wants_power_state() const override { return notifier_.wants_power_state(); }
   void promote(PoolIndex pool, std::optional<Instant> timeout_at) override {
     orders_[pool] = {.promoted = true, .timeout_at = timeout_at};
   }
   void demote(PoolIndex pool) override { orders_[pool] = {.demoted = true}; }
-  std::optional<Trigger> follow_order(Instant now, PoolIndex pool) override;
+  std::optional<Trigger> follow_order(Instant now, PoolIndex pool, PoolWait& wait) override;
   void on_transition(PoolIndex pool, const Transition& row) override;
   void notify_cluster(Instant now) override { notifier_.update(now); }
   void add_wakeups(Wakeup& wakeup) const override;
@@ -58,6 +57,8 @@ class PacemakerPlacement final : public Placement {
     std::optional<Instant> timeout_at{};
   };
 
+  // A promotion proves that the partner, which cannot be asked, has stopped the pool.
+  [[nodiscard]] bool order_is_proof(PoolIndex pool) const;
   [[nodiscard]] bool should_request(PoolIndex pool) const;
   [[nodiscard]] bool partner_was_idle(PoolIndex pool) const;
   [[nodiscard]] bool usage_differs(PoolIndex pool) const;

@@ -5,6 +5,7 @@
 
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
+#include "agent/core/model/pool_wait.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/model/wakeup.h"
 #include "agent/core/pool/pool_machine.h"
@@ -31,8 +32,6 @@ class Placement {
 
   // The remaining functions apply only under Pacemaker.
   [[nodiscard]] virtual ClusterOrder order(PoolIndex) const { return ClusterOrder::none; }
-  // A promotion proves that the partner, which cannot be asked, has stopped the pool.
-  [[nodiscard]] virtual bool order_is_proof(PoolIndex) const { return false; }
   // Another pool in which the partner may hold a disk or address of this pool. A promotion is then no proof.
   [[nodiscard]] virtual std::optional<PoolIndex> overlapping_pool(PoolIndex) const { return std::nullopt; }
   [[nodiscard]] virtual bool wants_power_state() const { return false; }
@@ -40,7 +39,7 @@ class Placement {
   virtual void promote(PoolIndex, std::optional<Instant> /*timeout_at*/) {}
   virtual void demote(PoolIndex) {}
   // The next step toward the cluster's order.
-  virtual std::optional<Trigger> follow_order(Instant, PoolIndex) { return std::nullopt; }
+  virtual std::optional<Trigger> follow_order(Instant, PoolIndex, PoolWait&) { return std::nullopt; }
   virtual void on_transition(PoolIndex, const Transition&) {}
   // Called at the end of a step.
   virtual void notify_cluster(Instant) {}

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -37,22 +38,19 @@ NodeReason promotion_reason(const EngineState& view, PoolRange pools) {
       return {fmt::format("{} cannot be promoted here: its claim could not be written to disk", name),
               "free or repair the disk that holds state_dir"};
     }
-    const PartnerPool* theirs = view.partner.pool(i);
-    if (view.partner.responds() && theirs != nullptr && may_run(*theirs)) {
+    if (const PartnerPool* theirs = view.partner.pool(i); theirs && view.waits[i].has(Wait::partner_demoted)) {
       return {
           fmt::format("{} cannot be promoted here yet: {} still holds it ({})", name, partner, text_of(theirs->state)),
           fmt::format("check crm_mon; the clone must be demoted on {} first", partner)};
     }
-    const bool idle = pool.state() == PoolState::unsettled || pool.state() == PoolState::elsewhere ||
-                      pool.state() == PoolState::released || pool.state() == PoolState::fencing;
-    if (const auto other = view.placement().overlapping_pool(i); other && idle && !view.partner.responds()) {
+    if (const auto other = view.placement().overlapping_pool(i); other && view.waits[i].has(Wait::other_promoted)) {
       return {fmt::format("{} cannot be promoted here yet: {} does not answer, and may have one of its disks or "
                           "addresses in {}, because the configurations differ",
                           name, partner, name_of(view, *other)),
               fmt::format("restore the links to {}, or let the cluster promote {} here too", partner,
                           name_of(view, *other))};
     }
-    if (idle && !view.partner.responds() && !view.placement().order_is_proof(i)) {
+    if (view.waits[i].has(Wait::cluster_fence)) {
       return {fmt::format("{} cannot be promoted here yet: {} is {}, does not answer, and may still be running it",
                           name, partner, heartbeat::text_of(view.partner.verdict())),
               view.partner.verdict() == Verdict::unknown ? std::string("start ccmd on this node")
@@ -65,7 +63,7 @@ NodeReason promotion_reason(const EngineState& view, PoolRange pools) {
 }
 
 NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
-  const FenceRule rule = view.fence_waits[pool];
+  const FenceRule rule = view.waits[pool].fence;
   const NodeReason obstacle = fence_obstacle(view, rule);
   if (obstacle.empty()) return {};
   const std::string_view partner = view.config.partner.view();
@@ -86,18 +84,16 @@ NodeReason withheld_fence_reason(const EngineState& view, PoolIndex pool) {
 
 bool fence_has_failed(const EngineState& view, PoolIndex pool) {
   const bool unrepaired = view.fence.devices_broken() && last_fence_failed(view) &&
-                          view.partner.verdict() == Verdict::unreachable && wants_fence(view.fence_waits[pool]);
+                          view.partner.verdict() == Verdict::unreachable && wants_fence(view.waits[pool].fence);
   return view.fence.failing() || (view.pools[pool].in(PoolState::fencing) && (view.fence.attempt() > 1 || unrepaired));
 }
 
 // Only the expiry of the partner's lease could prove the claim, and the wait for it has not begun.
 NodeReason uncommitted_claim_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
-  const bool fence_may_help = wants_fence(view.fence_waits[pool]) && !fence_has_failed(view, pool);
-  const bool stuck = view.pools[pool].in(PoolState::fencing) && view.partner.verdict() == Verdict::unreachable &&
-                     now >= view.partner.silence_over_at() && view.partner_leases.armed() &&
-                     !view.source().expiry_at(pool) && !fence_may_help;
-  if (!stuck) return {};
+  const bool fence_may_help = wants_fence(view.waits[pool].fence) && !fence_has_failed(view, pool);
+  const bool silent = view.partner.verdict() == Verdict::unreachable && now >= view.partner.silence_over_at();
+  if (!view.waits[pool].has(Wait::arbiter) || !silent || fence_may_help) return {};
   const bool mailbox = view.config.policy.lease_arbiter == LeaseArbiter::mailbox;
   return or_confirmation(
       view,
@@ -117,11 +113,8 @@ NodeReason with_way_without_a_fence(const EngineState& view, NodeReason reason) 
 // Nothing is missing but this node's own lease.
 NodeReason lapsed_lease_reason(const EngineState& view, PoolIndex pool) {
   const Instant now = view.lifecycle.last_step();
-  const PoolMachine& machine = view.pools[pool];
-  const bool ready = machine.awaits_lease() || view.store.kept(pool) || view.proof_for(pool) != nullptr ||
-                     view.source().expiry_at(pool);
-  if (!ready || !view.node_lease.needs_power_readings(now) || view.node_lease.allows_permit(now, pool) ||
-      view.partner.responds() || view.inhibitions.bars(pool))
+  if (!view.waits[pool].has(Wait::own_lease) || !view.node_lease.needs_power_readings(now) || view.partner.responds() ||
+      view.inhibitions.bars(pool))
     return {};
   if (const auto& promised = view.store.wanted().pair.bound;
       promised && !view.basis.applied_terms().within(*promised)) {
@@ -157,7 +150,7 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
     return confirms ? reason : with_way_without_a_fence(view, reason);
   }
   for (const PoolIndex i : pools) {
-    if (view.source().expiry_at(i)) continue;
+    if (view.waits[i].has(Wait::partner_lease)) continue;
     if (NodeReason reason = withheld_fence_reason(view, i); !reason.empty()) return reason;
     if (view.pools[i].in(PoolState::fencing) && view.partner.proof().is_from(ProofSource::shutdown) &&
         !view.fence.in_flight()) {
@@ -169,7 +162,7 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
     if (NodeReason reason = uncommitted_claim_reason(view, i); !reason.empty()) return reason;
   }
   for (const PoolIndex i : pools) {
-    if (!view.source().expiry_at(i)) continue;
+    if (!view.waits[i].has(Wait::partner_lease)) continue;
     return {fmt::format("{} is not taken over yet: the lease of {} has not expired", name_of(view, i), partner),
             "wait for the takeover, which needs no operator; hapair why shows when it is due", true};
   }
@@ -190,7 +183,7 @@ NodeReason unserved_reason(const EngineState& view, PoolIndex pool) {
                         name_of(view, pool), partner),
             fmt::format("end that use, then run on {}: systemctl start hapaird", partner)};
   }
-  if (view.partner.responds() || !view.partner.down_at() || view.may_take_automatically(pool)) return {};
+  if (!view.waits[pool].has(Wait::operator_)) return {};
   const bool standby = view.inhibitions.in_standby();
   const bool confirms = !standby && (view.rules.needs_confirmation(pool) || view.fence.devices_broken());
   const std::string way =
@@ -209,17 +202,15 @@ NodeReason contact_reason(const EngineState& view, PoolRange pools) {
             "if this lasts, compare key_file, pair, node names and versions on both nodes; \"rejected\" in hapair "
             "status --verbose shows what differs"};
   }
-  const bool undecided = any_in(view.pools, PoolState::probing, PoolState::unsettled, PoolState::asking);
-  if ((state == NodeState::isolated || state == NodeState::joining) && undecided && !view.partner.responds() &&
-      !view.partner.proven_down()) {
+  const auto waits_for = [&view](Wait reason) {
+    return [&view, reason](PoolIndex i) { return view.waits[i].has(reason); };
+  };
+  if ((state == NodeState::isolated || state == NodeState::joining) &&
+      std::ranges::any_of(PoolRange{0, view.pools.size()}, waits_for(Wait::partner_report))) {
     const std::string_view first = view.inhibitions.in_standby() ? "hapair standby off; then " : "";
     const std::string why = fmt::format("waiting for {} (currently {}) to report which pools it serves", partner,
                                         heartbeat::text_of(view.partner.verdict()));
-    const Instant now = view.lifecycle.last_step();
-    const LastContact& contact = view.partner.contact();
-    if (contact.alone() && now < contact.wait_ends() && view.partner_leases.armed() && view.config.policy.has_mailbox &&
-        view.node_lease.fresh(now) && !view.source().partner_is_member() &&
-        std::ranges::all_of(pools, [&view](PoolIndex pool) { return view.may_take_automatically(pool); }))
+    if (std::ranges::all_of(pools, waits_for(Wait::time_alone)))
       return {why, fmt::format("wait; if {} stays silent, this node takes over when its lease has expired", partner),
               true};
     if (can_fence(view)) return {why, fmt::format("if {} will stay down, run: {}hapair takeover", partner, first)};

@@ -19,7 +19,7 @@ NodeReason hold_reason(const EngineState& view, PoolIndex pool) {
                   view.config.pools[pool].name.view(), partner);
   if (view.partner.responds())
     return {std::move(why), fmt::format("repair the link, or run hapair status on {}", partner)};
-  const NodeReason obstacle = fence_obstacle(view, view.fence_waits[pool]);
+  const NodeReason obstacle = fence_obstacle(view, view.waits[pool].fence);
   why += obstacle.empty() ? fmt::format("; {} is {}", partner, heartbeat::text_of(verdict)) : "; " + obstacle.why;
   if (view.witness.available(pool)) why += "; the witness has not answered yet";
   if (verdict == heartbeat::Verdict::unreachable && view.witness.required(pool)) {
@@ -72,7 +72,7 @@ NodeReason copy_reason(const EngineState& view, PoolRange pools) {
   }
   // The advice about the claim comes first, because it does not give up any data.
   for (const PoolIndex i : pools) {
-    if (view.fence_waits[i] == FenceRule::only_copy) return {};
+    if (view.waits[i].fence == FenceRule::only_copy) return {};
   }
   for (const PoolIndex i : pools) {
     if (view.copies.eligible(i) || view.pools[i].in(PoolState::serving) || view.inhibitions.stopped(i)) continue;

@@ -13,6 +13,7 @@
 #include "agent/core/fencing/reset_limit.h"
 #include "agent/core/lease/lease_agreement.h"
 #include "agent/core/lease/node_slot.h"
+#include "agent/core/model/pool_wait.h"
 #include "agent/core/pair/pair_state.h"
 #include "agent/core/placement/client_network.h"
 #include "agent/core/placement/placement.h"
@@ -68,8 +69,7 @@ class EngineState : public PairState {
   DiskSigns signs{config, out, partner, pools, network};
   PlannedMoves moves{*this, out, fence, limit, network};
   FenceRules rules{*this};
-  // For each pool, the rule that FenceDriver has last followed. The status explains it, and decides nothing again.
-  std::array<FenceRule, ccm::kMaxPools> fence_waits{};
+  std::array<PoolWait, ccm::kMaxPools> waits{};
 };
 
 }  // namespace hapair::agent

@@ -106,8 +106,11 @@ bool FenceRules::may_claim_unsettled(Instant now, PoolIndex pool) const {
   const LastContact& contact = view_.partner.contact();
   if (!contact.alone() || view_.proof_for(pool) != nullptr) return true;
   if (now < contact.wait_ends() || !is_silent(view_.partner.verdict())) return false;
-  return view_.power.reads_off() || (disks_suffice(pool) && disks_quiet()) ||
-         (view_.partner_leases.armed() && view_.node_lease.fresh(now) && !view_.source().partner_is_member());
+  return view_.power.reads_off() || (disks_suffice(pool) && disks_quiet()) || lease_decides_alone(now);
+}
+
+bool FenceRules::lease_decides_alone(Instant now) const {
+  return view_.partner_leases.armed() && view_.node_lease.fresh(now) && !view_.source().partner_is_member();
 }
 
 const Claim& FenceRules::claim(PoolIndex pool) const {

@@ -33,6 +33,7 @@ class FenceRules {
   [[nodiscard]] bool only_disks(PoolIndex pool) const;
   // Whether a pool whose owner is not agreed may be claimed. A node that is alone needs a third party for that.
   [[nodiscard]] bool may_claim_unsettled(Instant now, PoolIndex pool) const;
+  [[nodiscard]] bool lease_decides_alone(Instant now) const;
   // The claim is automatic, and the partner's kernel and resources may be healthy.
   [[nodiscard]] bool only_daemon_lost(PoolIndex pool) const;
   // The earliest start of a round for this claim, from `now` on.

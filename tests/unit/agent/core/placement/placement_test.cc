@@ -30,15 +30,18 @@ TEST_F(Placing, APromotionIsNoProofWhileThePartnersKernelMayRunThePool) {
   serve_there();
   cluster_.promote(0, std::nullopt);
   verdict(Verdict::agent_hung);
-  EXPECT_FALSE(cluster_.follow_order(now_, 0));
+  PoolWait wait;
+  EXPECT_FALSE(cluster_.follow_order(now_, 0, wait));
+  EXPECT_TRUE(wait.has(Wait::cluster_fence));
   claim();
-  EXPECT_EQ(cluster_.follow_order(now_, 0).value().permit.value().kind(), PermitKind::ordered);
+  EXPECT_EQ(cluster_.follow_order(now_, 0, wait).value().permit.value().kind(), PermitKind::ordered);
 }
 
 TEST_F(Placing, APromotionThatTimesOutIsCancelled) {
   serve_there();
   cluster_.promote(0, now_ + seconds(1));
-  EXPECT_FALSE(cluster_.follow_order(now_ + seconds(1), 0));
+  PoolWait wait;
+  EXPECT_FALSE(cluster_.follow_order(now_ + seconds(1), 0, wait));
   EXPECT_EQ(cluster_.order(0), ClusterOrder::demoted);
   EXPECT_THAT(kinds(), ElementsAre("order-over"));
 }
