@@ -16,7 +16,7 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
           address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
           filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
-          setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc
+          setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc smb/nested_shares.cc
           outside/config_lines.cc outside/crypttab_scan.cc outside/mount_scan.cc outside/nfs_scan.cc outside/node_scan.cc
           outside/outside_uses.cc outside/samba_scan.cc outside/samba_shares.cc outside/target_scan.cc
           outside/unit_scan.cc outside/zfs_cache.cc

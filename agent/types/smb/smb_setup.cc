@@ -11,6 +11,7 @@
 #include "agent/types/setup/type_setup.h"
 #include "agent/types/smb/include_rules.h"
 #include "agent/types/smb/included_shares.h"
+#include "agent/types/smb/nested_shares.h"
 #include "agent/types/smb/smb_clients.h"
 #include "agent/types/smb/smb_include.h"
 #include "agent/types/smb/smb_settings.h"
@@ -124,6 +125,7 @@ class SmbSetup final : public TypeSetup {
     if (parsed.durable) check_durable_mounts(resource.parameter("directory"), review);
     if (parsed.persistent_handles && !has_shared_device_name(*review.pool))
       review.problem("persistent_handles", "a plain disk can have another name on each node; use LVM, ZFS or DRBD");
+    for (const std::string& sentence : files::bypassed_shares(parsed.shares)) review.problem("shares", sentence);
     check_include(resource, parsed, review);
     if (!parsed.include.empty()) review.grant(parsed.include + " may grant more");
     std::string hosts;
