@@ -40,6 +40,7 @@ struct DashboardConfig {
   std::vector<std::pair<std::string, std::string>> users{};  // name, hash of the password; empty: no login
   FleetPagesConfig fleet{};
   std::optional<std::vector<std::string>> operations{};  // those that `actions` allows; not set: all
+  bool any_account = false;  // from the command line: every local account may act without a login
 
   [[nodiscard]] bool allows(const std::string& operation) const {
     return actions && (!operations || std::ranges::count(*operations, operation) > 0);

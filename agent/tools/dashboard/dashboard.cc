@@ -271,7 +271,7 @@ Dashboard::Response Dashboard::admit_action(const httplib::Request& request, htt
   if (!config_.actions) {
     return refused(403, "this dashboard is read-only; set dashboard.actions to true to allow actions");
   }
-  if (!login_.needed() && !config_.operations && !caller_of(request).value_or(LocalUser()).may_act) {
+  if (!login_.needed() && !config_.any_account && !caller_of(request).value_or(LocalUser()).may_act) {
     return refused(403,
                    "only root and the group hapair may act without a login; join that group, or set dashboard.users");
   }

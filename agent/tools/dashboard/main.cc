@@ -71,6 +71,7 @@ int main(int argc, char** argv) {
   std::string socket;
   std::string state_dir;
   bool hash = false;
+  bool any_account = false;
   app.add_option("--config", config_file, "this node's configuration file")
       .from_environment("HAPAIR_CONFIG")
       .show_default();
@@ -78,6 +79,7 @@ int main(int argc, char** argv) {
   app.add_option("--state-dir", state_dir,
                  "the state_dir that holds the drill reports (default: from the configuration)");
   app.add_flag("--hash-password", hash, "ask for a password and print its hash for dashboard.users");
+  app.add_flag("--any-account", any_account, "let every local account use dashboard.actions, as in the demo");
   parser.version(hapair::version_line("hapair-dashboard"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (hash) return hash_password();
@@ -98,6 +100,7 @@ int main(int argc, char** argv) {
   }
   if (socket.empty()) socket = config->run_dir + "/hapair.sock";
   if (!state_dir.empty()) config->state_dir = state_dir;
+  config->any_account = any_account;
   const auto dashboard = Dashboard::open(std::move(*config), socket);
   if (!dashboard) {
     std::fprintf(stderr, "hapair-dashboard: %s\n", dashboard.error().c_str());

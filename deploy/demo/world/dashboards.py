@@ -11,8 +11,6 @@ from .world import programs_below
 
 PROGRAM = "hapair-dashboard"
 FIRST_PORT = 7480  # hapair's own default
-OPERATIONS = ("takeover giveback pool-move pool-clear pool-stop pool-start pool-maintenance-on pool-maintenance-off "
-              "standby-on standby-off maintenance-on maintenance-off resource-restart resource-cleanup fence-test").split()
 
 
 def port_for(node):
@@ -29,7 +27,7 @@ def port_for(node):
 
 def configured(node, configuration):
     """Who reaches this machine's loopback may move the demonstration's pools."""
-    return {**configuration, "dashboard": {"port": port_for(node), "actions": True, "operations": OPERATIONS}}
+    return {**configuration, "dashboard": {"port": port_for(node), "actions": True}}
 
 
 class Dashboards:
@@ -49,7 +47,7 @@ class Dashboards:
             with open(log, "wb") as err:
                 process = subprocess.Popen(
                     [program, "--config", self.layout.node(node, "etc/hapair/hapair.json"), "--socket", self.layout.agent_socket(node),
-                     "--state-dir", self.layout.node(node, "var/lib/hapair")],
+                     "--state-dir", self.layout.node(node, "var/lib/hapair"), "--any-account"],
                     stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=err, env=ENVIRONMENT, start_new_session=True)
             self.processes[node] = process
         for node, process in self.processes.items():

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
+#include <sys/fsuid.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -331,6 +332,20 @@ TEST_F(ThePage, AllowsOnlyTheListedOperations) {
   EXPECT_EQ(post("/api/operation", headers, R"({"action": "pool-stop", "pool": "pool-b"})")->status, 403);
   EXPECT_THAT(handler_.commands, IsEmpty());
   EXPECT_EQ(post("/api/giveback", headers, R"({"pools": ["pool-b"]})")->status, 200);
+}
+
+TEST_F(ThePage, RefusesAnOrdinaryAccountAlsoForAListedOperation) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root";
+  serve_agent();
+  for (const bool any_account : {false, true}) {
+    open({.actions = true, .operations = {{"giveback"}}, .any_account = any_account});
+    const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+    ::setfsuid(65534);  // the owner of this thread's new sockets
+    const auto answer = post("/api/giveback", headers, R"({"pools": ["pool-b"]})");
+    ::setfsuid(0);
+    EXPECT_EQ(answer->status, any_account ? 200 : 403);
+    EXPECT_EQ(handler_.commands.size(), any_account ? 1U : 0U);
+  }
 }
 
 TEST_F(ThePage, AnswersWhatIsMalformedOrTooLargeAndGoesOn) {
