@@ -39,10 +39,11 @@ std::vector<std::string> password_files(const AgentConfig& config) {
 
 std::vector<Exposure> exposures_of(const AgentConfig& config) {
   std::vector<Exposure> found;
-  const std::string file = config.source.file();
-  if (config.document && has_passwords(*config.document)) check_secret(file, found);
-  const std::string backup = read_file(file + "~", ccm::kMaxConfigBytes).value_or("");
-  if (has_passwords(nlohmann::json::parse(backup, nullptr, false, true))) check_secret(file + "~", found);
+  // `config` may be about to replace the file, with a stricter mode.
+  for (const std::string& file : {config.source.file(), config.source.file() + "~"}) {
+    const std::string text = read_file(file, ccm::kMaxConfigBytes).value_or("");
+    if (has_passwords(nlohmann::json::parse(text, nullptr, false, true))) check_secret(file, found);
+  }
   for (const std::string& path : password_files(config)) check_secret(path, found);
   return found;
 }

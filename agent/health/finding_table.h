@@ -164,7 +164,7 @@ inline constexpr auto kRows = std::to_array<FindingKind>({
      "{pool} is configured differently on the two nodes, so planned moves are blocked", kApplyRightFile},
     {"configurations-differ", "configuration", warning, pair, endangers, kNothing, repair,
      "the two nodes' configurations differ, for example in their lists of pools", kApplyRightFile},
-    {"exposed-secret", "security", warning, node, none, kNothing, repair,
+    {"exposed-secret", "security", critical, node, none, kNothing, repair,
      "on {node}, {detail}", "{advice}"},
 
     // Readiness

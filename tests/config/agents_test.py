@@ -39,6 +39,7 @@ class Check(unittest.TestCase):
             self.assertIn(old, text)
             text = text.replace(old, new, 1)
         Path(self.files.folder, "given.json").write_text(text, encoding=encoding)
+        Path(self.files.folder, "given.json").chmod(0o600)
         done = self.files.run("check", "given.json")
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())

@@ -62,6 +62,7 @@ class Configurations(unittest.TestCase):
         for agent in ("hapair/iscsi-target", "hapair/drbd", "hapair/nfs-server"):
             Path(self.files.write(f"ocf/resource.d/{agent}", "#!/bin/sh\n")).chmod(0o755)
         self.password = self.files.write("ipmi-password", "secret\n")
+        Path(self.password).chmod(0o600)
 
     def assert_valid(self, text):
         """Only the paths of the two secrets are this test's own."""

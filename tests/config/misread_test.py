@@ -78,10 +78,34 @@ class Misread(recipes_test.WithAgents):
             self.assertIn("also to 10.1.0.0/24 (read and write) through /srv/p", said)
         self.said(pool + "10.1.0.0/24(rw) 10.2.0.7(ro)", 0)
 
+    def test_a_share_cannot_give_less_than_the_share_above_it(self):
+        for above, below, accepted in (
+                ("", "(user=alice)", False), ("", "(ro)", False), ("(user=bob)", "(user=alice)", False),
+                ("(ro,writer=bob)", "(ro,writer=alice)", False), ("(user=bob)", "(ro,user=bob)", False),
+                ("(ro)", "", True), ("(user=Bob)", "(user=alice,user=bob)", True),
+                ("(user=bob)", "(ro,writer=bob)", True), ("(ro,user=bob)", "(ro,user=alice,writer=bob)", True)):
+            with self.subTest(above=above, below=below):
+                said = self.said(f"{SMB},share=all:teams{above},share=hr:teams/hr{below}", 0 if accepted else EX_CONFIG)
+                self.assertEqual("hr gives some users less" not in " ".join(said.split()), accepted)
+        self.said(f"{SMB},share=all:teams,share=hr:teams-hr(user=alice),share=view:teams(ro)", 0)
+
+    def test_a_password_that_everyone_can_read_is_refused(self):
+        secret = self.secret_file(b"secret\n")
+        for path, password in ((secret, f"password_file={secret}"), (self.file, "password=p")):
+            self.said(FILES, 0, f"ip=127.0.0.12 {password}")
+            path.chmod(0o644)
+            done = self.files.run("check", self.file)
+            self.assertEqual(done.returncode, EX_CONFIG)
+            self.assertIn(f"chmod o-r {path}", done.stderr)
+            path.chmod(0o600)
+
     def test_an_open_target_is_named_unless_that_was_asked_for(self):
         warning = "can read and write its disks"
         self.assertNotIn(warning, self.said(ISCSI, 0))
         self.file.write_text(re.sub(r'"initiators": "\*",', "", self.file.read_text()))
+        self.assertIn("first name the clients in initiators", self.files.run("check", self.file).stderr)
+        served_before = Path(self.files.write("old/state", "")).parent
+        self.file.write_text(self.file.read_text().replace('"pools":', f'"state_dir": "{served_before}", "pools":'))
         self.assertIn(warning, " ".join(json.loads(self.files.run("check", "--json", self.file).stdout)["warnings"]))
         self.assertIn("no host may", self.said(ISCSI.replace("*", "none"), 0))
         self.file.write_text(self.file.read_text().replace('"initiators": "none"', '"initiators": []'))

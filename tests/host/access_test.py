@@ -60,9 +60,6 @@ class Access(smb_test.WithPair):
         self.pair.shell(node, f"cat >/run/{unit}.py; systemd-run --unit {unit} {account} /usr/bin/python3 "
                               f"/run/{unit}.py {' '.join(words)}", script)
 
-    def warnings(self, node):
-        return " ".join(self.pair.ask(node, "check")["warnings"])
-
     def test_a_running_node_has_only_the_expected_owners_and_modes(self):
         self.start_pair()
         self.pair.set_password("alpha", "office")
@@ -113,7 +110,7 @@ class Access(smb_test.WithPair):
         refused = pair.run("alpha", "hapair", "reload")
         self.assertEqual((refused.returncode, "other accounts can change" in refused.stderr), (1, True))
         pair.shell("alpha", f"chmod 644 {FILE}")
-        self.assertIn("every account can read the passwords", self.warnings("alpha"))
+        self.assertIn("every account can read the passwords", pair.run("alpha", "hapair", "check").stderr)
         pair.wait_health("beta", "every account can read the passwords")
         pair.hapair("alpha", "apply", *pair.via)
         self.assertEqual(pair.shell("beta", f"stat -c %a {FILE} {FILE}~").split(), ["600", "600"])

@@ -33,10 +33,6 @@
 namespace hapair::cli {
 namespace {
 
-bool has_state_file(const agent::AgentConfig& config) {
-  return ::access((config.state_dir + "/state").c_str(), F_OK) == 0;
-}
-
 // Null if the configuration has no such pool.
 nlohmann::json pool_document(const agent::AgentConfig& config, const PoolName& name) {
   const auto pool = std::ranges::find(config.pools, name, &agent::PoolConfig::name);
@@ -144,7 +140,8 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
     if (delivery.secrets.contains(file)) plan.needs_secrets.push_back(file);
   }
   const agent::Repairs repairs = delivery.repair ? agent::Repairs::requested : agent::Repairs::by_option;
-  NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets, .repairs = repairs});
+  NodeCheck checked = check_node(
+      next, {.expected_files = plan.needs_secrets, .repairs = repairs, .replaces_server = delivery.replaces_server});
   const auto previous = previous_config(common, plan);
   plan_shared_disks(checked.shared_disks, next, previous, plan);
   if (previous) {

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <optional>
 
+#include "agent/base/os/folders.h"
 #include "agent/config/dashboard_config.h"
 #include "agent/config/drill_config.h"
 #include "agent/config/lease_times.h"
@@ -24,6 +25,7 @@
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
 #include "agent/tools/render/watchdog_text.h"
+#include "agent/types/access_change.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/escape.h"
@@ -129,6 +131,8 @@ std::string reservations_text(const ReservationCheck& look) {
 
 }  // namespace
 
+bool has_state_file(const agent::AgentConfig& config) { return path_exists(config.state_dir + "/state"); }
+
 NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& options) {
   NodeCheck check;
   auto& [problems, warnings, access] = check.found;
@@ -138,7 +142,13 @@ NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& o
   for (const std::string& problem : check.reservations.problems)
     problems.push_back(config.source.file() + ": " + problem);
   check_boot_id(config, problems);
-  for (const agent::Exposure& each : agent::exposures_of(config)) warnings.push_back(each.text + "; " + each.remedy);
+  for (const agent::Exposure& each : agent::exposures_of(config))
+    problems.push_back(config.source.file() + ": " + each.text + "; " + each.remedy);
+  // Only a pair of an earlier release may have pools without a list of clients.
+  if (!options.replaces_server && !has_state_file(config)) {
+    for (const std::string& refusal : agent::access_change({}, config.pools).refusals)
+      problems.push_back(config.source.file() + ": " + refusal);
+  }
   const agent::ToolReports reports = agent::ask_tools(agent::usages_in(config.pools));
   agent::RuleOptions rule_options{ReviewDepth::node, reports.members, options.expected_files};
   rule_options.repairs = options.repairs;

@@ -21,7 +21,10 @@ struct NodeCheckOptions {
   std::vector<std::string> expected_files{};  // password files that are about to be installed
   bool only_problems = false;                 // leaves out the slow checks that can only warn
   agent::Repairs repairs = agent::Repairs::by_prepare;
+  bool replaces_server = false;
 };
+// False on a node where hapaird has never run.
+bool has_state_file(const agent::AgentConfig& config);
 // The rules of agent/rules, and all that needs this node's programs. Only the key is not checked.
 NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& options = {});
 
