@@ -40,6 +40,7 @@ class PortEnd {
   std::expected<void, std::string> attach(std::shared_ptr<PortDevice> device);
   void detach();
   [[nodiscard]] bool attached() const { return memory_ != nullptr; }
+  [[nodiscard]] bool polls(const ibv_cq* queue) const { return memory_ && memory_->completions() == queue; }
 
   // The outbound connection.
   struct Way {

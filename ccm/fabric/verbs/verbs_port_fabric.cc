@@ -256,12 +256,14 @@ void VerbsPortFabric::reject(verbs::Handle<rdma_cm_id> request, std::span<const 
   slow_.release({.id = std::move(request)});
 }
 
-// All completion queues share one channel.
+// All completion queues share one channel. The queue of a port that has left belongs to SlowCalls, and may be half
+// destroyed: soft-iWARP unmaps it before it waits for its events to be acknowledged.
 void VerbsPortFabric::rearm() const {
   ibv_cq* queue = nullptr;
   void* context = nullptr;
   while (::ibv_get_cq_event(device_->channel.get(), &queue, &context) == 0) {
-    (void)::ibv_req_notify_cq(queue, 0);
+    if (std::ranges::any_of(ports_, [queue](const auto& port) { return port && port->polls(queue); }))
+      (void)::ibv_req_notify_cq(queue, 0);
     ::ibv_ack_cq_events(queue, 1);  // must come last, because the queue may then be destroyed
   }
 }
