@@ -110,10 +110,10 @@ std::optional<Sense> parse_sense(std::span<const std::uint8_t> bytes) {
   const unsigned form = bytes[0] & 0x7fU;
   if (form == 0x72 || form == 0x73) {
     if (bytes.size() < 4) return std::nullopt;
-    return Sense{static_cast<std::uint8_t>(bytes[1] & 0x0f), bytes[2], bytes[3]};
+    return Sense{static_cast<std::uint8_t>(bytes[1] & 0x0f), bytes[2], bytes[3], form == 0x73};
   }
   if ((form != 0x70 && form != 0x71) || bytes.size() < 3) return std::nullopt;
-  Sense sense{.key = static_cast<std::uint8_t>(bytes[2] & 0x0f)};
+  Sense sense{.key = static_cast<std::uint8_t>(bytes[2] & 0x0f), .deferred = form == 0x71};
   if (bytes.size() > 13) {
     sense.code = bytes[12];
     sense.qualifier = bytes[13];

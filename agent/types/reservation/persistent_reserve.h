@@ -71,6 +71,10 @@ struct Sense {
   std::uint8_t key = 0;
   std::uint8_t code = 0;
   std::uint8_t qualifier = 0;
+  bool deferred = false;  // it is about an earlier command, and this one was not run
+
+  // NO SENSE or RECOVERED ERROR, with which disks also report predicted failures (SPC-4, "Sense key definitions").
+  [[nodiscard]] bool succeeded() const { return key <= 1 && !deferred; }
 };
 std::optional<Sense> parse_sense(std::span<const std::uint8_t> bytes);
 // A description for the operator: "has no persistent reservations (sense 5/20/00)".

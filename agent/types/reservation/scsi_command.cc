@@ -68,11 +68,12 @@ std::expected<std::size_t, DiskProblem> send_scsi_command(const Fd& fd, const st
       ::usleep(kBusyUs);
       continue;
     }
+    const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
+    if (header.status == kStatusCheckCondition && sense && sense->succeeded()) header.status = kStatusGood;
     if (header.status == kStatusCheckCondition) {
-      const auto sense = parse_sense(std::span(sense_bytes).first(std::min<std::size_t>(header.sb_len_wr, 64)));
       if (!sense) return problem(Kind::wrong, "rejected the command without sense data");
       last = meaning_of(*sense);
-      if (sense->key == kSenseUnitAttention) continue;  // retry; a later read shows what has changed
+      if (sense->key == kSenseUnitAttention || sense->deferred) continue;  // retry; a later read shows what has changed
       if (sense->key == kSenseAbortedCommand) {
         ::usleep(kBusyUs);
         continue;

@@ -98,6 +98,10 @@ TEST(PersistentReserve, CapabilitiesAreRead) {
 TEST(PersistentReserve, ErrorsSayWhatTheyMean) {
   EXPECT_EQ(meaning_of(*parse_sense(Bytes{0x70, 0, 5, 0, 0, 0, 0, 10, 0, 0, 0, 0, 0x20, 0})),
             "does not support persistent reservations (sense 5/20/00)");
+  EXPECT_TRUE(parse_sense(Bytes{0x72, 1, 0x5d, 0}).value().succeeded());  // a predicted failure
+  EXPECT_TRUE(parse_sense(Bytes{0x70, 0, 0}).value().succeeded());
+  EXPECT_FALSE(parse_sense(Bytes{0x71, 0, 1}).value().succeeded());  // about an earlier command
+  EXPECT_FALSE(parse_sense(Bytes{0x72, 2, 4, 0}).value().succeeded());
   EXPECT_EQ(meaning_of(*parse_sense(Bytes{0x72, 5, 0x55, 4})), "has no room for another registration (sense 5/55/04)");
   EXPECT_EQ(meaning_of(*parse_sense(Bytes{0x72, 7, 0x27, 0})), "is write-protected (sense 7/27/00)");
   EXPECT_FALSE(parse_sense(Bytes{}));
