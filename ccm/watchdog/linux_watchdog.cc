@@ -31,11 +31,17 @@ Duration set_timeout(int fd, std::uint32_t options, Duration wanted) {
   return std::chrono::seconds(got);
 }
 
-// Clears a pretimeout from an earlier holder if none is wanted.
-Duration set_pretimeout(int fd, std::uint32_t options, Duration wanted) {
+// Clears a pretimeout from an earlier holder if none is wanted. hpwdt turns any other into 9 s, which would fire
+// between two feeds of a short timeout, so that is cleared too.
+Duration set_pretimeout(int fd, std::uint32_t options, Duration wanted, Duration timeout) {
+  if ((options & WDIOF_PRETIMEOUT) == 0) return {};
   int seconds = whole_seconds(wanted);
-  if ((options & WDIOF_PRETIMEOUT) == 0 || ::ioctl(fd, WDIOC_SETPRETIMEOUT, &seconds) != 0) return {};
-  return std::chrono::seconds(seconds);
+  (void)::ioctl(fd, WDIOC_SETPRETIMEOUT, &seconds);
+  if (::ioctl(fd, WDIOC_GETPRETIMEOUT, &seconds) == 0 && 2 * std::chrono::seconds(seconds) <= timeout)
+    return std::chrono::seconds(seconds);
+  seconds = 0;
+  (void)::ioctl(fd, WDIOC_SETPRETIMEOUT, &seconds);
+  return {};
 }
 
 }  // namespace
@@ -57,7 +63,7 @@ Watchdog::Answer LinuxWatchdog::hold(Duration timeout, Duration pretimeout, Inst
   const bool can_stop = !nowayout();
   Held held;
   held.timeout = set_timeout(fd_.get(), info.options, timeout);
-  held.pretimeout = set_pretimeout(fd_.get(), info.options, pretimeout);
+  held.pretimeout = set_pretimeout(fd_.get(), info.options, pretimeout, held.timeout);
   held.can_stop = can_stop;
   held.outlives_holder = !can_stop || (info.options & WDIOF_MAGICCLOSE) != 0;
   held.hardware = std::string_view(reinterpret_cast<const char*>(info.identity)) != kSoftdog;
