@@ -20,6 +20,7 @@ class UnpreparedPool(Pool):
 POOLS = [UnpreparedPool("zluns", "alpha", "iscsi", "zfs", "10.9.1.113", settings="lun=/dev/zvol/zluns/more"),
          UnpreparedPool("zfast", "alpha", "nvme", "zfs", "10.9.1.114", settings="lun=/dev/zvol/zfast/more"),
          UnpreparedPool("lluns", "alpha", "iscsi", "lvm", "10.9.1.115", settings="lun=/dev/lluns/more"),
+         UnpreparedPool("lfast", "alpha", "nvme", "lvm", "10.9.1.118", settings="lun=/dev/lfast/more"),
          UnpreparedPool("zshare", "alpha", "smb", "zfs", "10.9.1.116", settings="share=zshare(user=alice)"),
          UnpreparedPool("zfiles", "alpha", "nfs", "zfs", "10.9.1.117")]
 WANTED = {"zluns/data": "always", "zluns/more": "always", "zfast/data": "always", "zfast/more": "always",
