@@ -32,7 +32,7 @@ DrillConfig read_drills(ConfigObject& root) {
   drills.partner_command = object.texts("partner_command");
   if (!drills.partner_command.empty()) check_program(object, "partner_command", drills.partner_command);
   drills.allow = object.texts("allow");
-  if (!object.has("allow")) drills.allow = {"power-off"};
+  if (!object.has("allow")) drills.allow = {"power-off", "watchdog"};
   for (const std::string& fault : drills.allow) check_fault(object, "allow", fault);
   drills.longest = object.milliseconds("longest_ms");
   drills.probe = object.text("probe");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "agent/base/os/text.h"
 #include "agent/types/config_words.h"
 #include "ccm/base/join.h"
 
@@ -35,6 +36,17 @@ void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& d
   }
 }
 
+// A fence agent sleeps for these options only when it switches, so no query shows that they outlast the timeout.
+Duration wait_in(ConfigObject& object, const FenceDeviceConfig& device, const std::string& option) {
+  constexpr unsigned kLongestWaitS = 600;
+  const std::optional<std::string> given = fence_option(device, option);
+  if (!given || device.kind != FenceKind::agent) return {};
+  const auto seconds = parse_number<unsigned>(*given);
+  if (seconds && *seconds <= kLongestWaitS) return std::chrono::seconds(*seconds);
+  object.problems().add(object.path("options") + "." + option, in_quotes(*given), "whole seconds, from 0 to 600");
+  return {};
+}
+
 }  // namespace
 
 FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, const AgentPlaces& places) {
@@ -48,7 +60,8 @@ FencingConfig read_fencing(ConfigObject& root, const ccm::PairConfig& pair, cons
     read_fence_type(device, config).read(device, {pair, places}, config);
     config.timeout = device.milliseconds(
         "timeout_ms", {.fallback = config.timeout == Duration{} ? std::nullopt : std::optional(ms_of(config.timeout))});
-    config.delay = device.milliseconds("delay_ms");
+    config.delay = device.milliseconds("delay_ms") + wait_in(device, config, "delay");
+    config.timeout += wait_in(device, config, "power_wait") + wait_in(device, config, "power-wait");
     if (device.has("level")) ++with_level;
     const auto own_level = static_cast<double>(fencing.devices.size() + 1);
     config.level = device.integer<int>("level", {.fallback = own_level});

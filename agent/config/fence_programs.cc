@@ -134,7 +134,10 @@ ProcessSpec fence_agent_call(const FenceDeviceConfig& device, std::string_view a
     return spec;
   }
   spec.argv.insert(spec.argv.end(), device.arguments.begin(), device.arguments.end());
-  for (const auto& [name, value] : device.options) spec.input += fmt::format("{}={}\n", name, value);
+  for (const auto& [name, value] : device.options) {
+    // hapair waits for the delay itself, so that it counts in the turns and can be cancelled.
+    if (name != "delay") spec.input += fmt::format("{}={}\n", name, value);
+  }
   return spec;
 }
 

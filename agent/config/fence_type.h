@@ -37,7 +37,7 @@ class FenceType {
   [[nodiscard]] virtual std::string target(const FenceDeviceConfig& device) const = 0;
   // Called once, before the first call of the device.
   virtual void prepare(const FenceDeviceConfig& device) const = 0;
-  // `action` is "status", "off", "on" or "metadata". No password is on the command line.
+  // `action` is "status", "off", "on" or "metadata", or for IPMI "identity". No password is on the command line.
   [[nodiscard]] virtual ProcessSpec call(const FenceDeviceConfig& device, std::string_view action) const = 0;
   // Reads the power state from the result of a status call that exited.
   [[nodiscard]] virtual PowerState state_in(const ProcessResult& status) const = 0;

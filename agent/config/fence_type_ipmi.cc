@@ -87,7 +87,8 @@ class IpmiType final : public FenceType {
       spec.argv.emplace_back("-E");
       spec.environment.push_back("IPMI_PASSWORD=" + *password);
     }
-    spec.argv.insert(spec.argv.end(), {"chassis", "power", std::string(action)});
+    if (action == "identity") spec.argv.insert(spec.argv.end(), {"raw", "0x06", "0x37"});  // Get System GUID
+    if (action != "identity") spec.argv.insert(spec.argv.end(), {"chassis", "power", std::string(action)});
     return spec;
   }
   [[nodiscard]] PowerState state_in(const ProcessResult& status) const override {

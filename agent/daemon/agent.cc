@@ -120,6 +120,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                    FenceService::Outputs{.step = [this](const Event& event) { step(event); },
                                          .log = [this](Record record) { log(std::move(record)); },
                                          .sync_events = [this] { return log_->sync(); }});
+  watchdog_.emplace(fencing_->store(), std::bind_front(&ArbiterService::watchdog_changed, &arbiter_),
+                    std::bind_front(&Agent::log_event, this));
   health_.emplace(loop, clock, runner_, HealthService::Sources{config_, engine_, link_, pools_, *fencing_, holds_},
                   ccm::fingerprint_of(parts.pair_key),
                   HealthService::Outputs{.step = [this](const Event& event) { step(event); },
@@ -505,6 +507,7 @@ void Agent::poll_services() {
     signs_.poll_mailbox();
     const control::v1::StatusReply status = status_without_health();
     holds_.poll(status);
+    fencing_->check_bmcs(health_->partner_report().bmc_guid());
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
       const PoolReport report = engine_.pool_report(i);
@@ -576,6 +579,9 @@ control::v1::StatusReply Agent::status_without_health() {
   const Instant now = clock_->now();
   describe_node(engine_, config_, now, reply);
   describe_ccm(link_, config_, ccm_problem_, now, reply);
+  if (reply.ccm().has_watchdog())
+    watchdog_->describe(engine_.partner() && engine_.partner()->tests_watchdogs,
+                        *reply.mutable_ccm()->mutable_watchdog());
   describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);
   describe_pools(engine_, config_.pools, pools_.connections(), reply);

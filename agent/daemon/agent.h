@@ -36,6 +36,7 @@
 #include "agent/daemon/resources/vetoes.h"
 #include "agent/daemon/service_watchdog.h"
 #include "agent/daemon/sign_service.h"
+#include "agent/daemon/watchdog_service.h"
 #include "agent/proof/pacemaker/cluster_reporter.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
@@ -82,7 +83,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   [[nodiscard]] bool partner_sighting_wanted() const override;
   void came_late() override;
   void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) override {
-    arbiter_.watchdog_changed(standing, fed_until);
+    watchdog_->on_changed(standing, fed_until);
   }
   void own_ccm_changed(bool there, const std::string& why) override;
   void poisoned(const ccm::PoisonOrder& order) override;
@@ -106,6 +107,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
   void expect_power_off() override { fencing_->expect_power_off(); }
   CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
+  CommandReply record_watchdog_test(std::optional<Duration> reset, const std::string& by) override {
+    return watchdog_->record(reset, by);
+  }
   CommandReply drill(const DrillNote& note) override;
 
  private:
@@ -175,7 +179,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   Relay relay_;
   IdentityService identities_;
   HoldService holds_;
-  std::optional<HealthService> health_;  // constructed after fencing_
+  std::optional<WatchdogService> watchdog_;  // constructed after fencing_
+  std::optional<HealthService> health_;      // constructed after fencing_
 };
 
 }  // namespace hapair::agent

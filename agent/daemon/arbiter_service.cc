@@ -30,12 +30,11 @@ void ArbiterService::check_quorum() {
   if (quorum_) quorum_->look();
 }
 
-void ArbiterService::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  if (mailbox_) return mailbox_->watchdog_changed(standing, fed_until);
-  if (quorum_) return quorum_->watchdog_changed(standing, fed_until);
+void ArbiterService::watchdog_changed(const LeasePreconditions& watchdog) {
+  if (mailbox_) return mailbox_->watchdog_changed(watchdog);
+  if (quorum_) return quorum_->watchdog_changed(watchdog);
   // Without leases the engine still uses the watchdog, to clear an earlier hapaird's deadline or to reset this node.
-  step_(LeasePreconditions{
-      .watchdog = standing.armed, .bound = standing.bound, .fed_until = fed_until, .mailbox = 0, .problem = {}});
+  step_(watchdog);
 }
 
 void ArbiterService::poll() {

@@ -20,7 +20,7 @@ class ArbiterService {
 
   void run(const RunBallot& ballot);
   void check_quorum();
-  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
+  void watchdog_changed(const LeasePreconditions& watchdog);
   // Called every second.
   void poll();
   void describe(control::v1::StatusReply& reply);

@@ -27,7 +27,8 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
                 .partner = [this] { return presence(); },
                 .step = outputs_.step,
                 .health_changed = [this](const FenceDevice& device) { log_health(device); }}),
-      fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events) {
+      fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events),
+      bmcs_(runner, monitor_, store_) {
   reconfigure();
   fencer_.resume_power_on(power_on_, [this](const FenceStep& step) { log_step(step); });
 }
@@ -69,6 +70,7 @@ void FenceService::log_step(const FenceStep& step) const {
 }
 
 CommandReply FenceService::test(const std::string& device) {
+  bmcs_.hurry();
   if (monitor_.test(device)) return {.accepted = true, .text = "the test has started"};
   return {.accepted = false, .text = no_such_device(config_->fencing, device)};
 }
@@ -102,7 +104,7 @@ std::uint16_t FenceService::faults() const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
     const FenceDevice& device = monitor_.device(i);
     if (needs_repair(device.health())) faults |= NodeFaults::kFenceDevice;
-    if (device.health() == DeviceHealth::unknown) faults |= NodeFaults::kUnchecked;
+    if (device.health() == DeviceHealth::unknown || bmcs_.unchecked(i)) faults |= NodeFaults::kUnchecked;
     level_broken[device.config().level] |= needs_repair(device.health()) || is_poison(device.config());
   }
   if (std::ranges::all_of(level_broken, [](const auto& level) { return level.second; }))
@@ -113,9 +115,10 @@ std::uint16_t FenceService::faults() const {
 void FenceService::describe(control::v1::StatusReply& reply) const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
     control::v1::FenceDeviceStatus& device = *reply.add_fence_health();
-    device = status_of(monitor_.device(i), monitor_.testing(i));
+    device = status_of(monitor_.device(i), monitor_.testing(i) || bmcs_.pending(i));
     const DevicePlan& plan = monitor_.states()[i]->plan();
     device.set_untested(plan.status == StatusMeaning::power && !plan.measured_off);
+    device.set_identified(monitor_.states()[i]->target() == DeviceTarget::partner);
   }
   if (partner_stays_off()) reply.mutable_partner_status()->set_known_down(true);
 }

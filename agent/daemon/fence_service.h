@@ -5,6 +5,7 @@
 
 #include "agent/config/agent_config.h"
 #include "agent/daemon/partner_link.h"
+#include "agent/proof/fencing/bmc_check.h"
 #include "agent/proof/fencing/fence_monitor.h"
 #include "agent/proof/fencing/fencer.h"
 #include "proto/control.pb.h"
@@ -29,7 +30,12 @@ class FenceService {
   void query_power() { monitor_.query_power(); }
   void restore_power();
   // Call after config.fencing has changed, and only while at_rest().
-  void reconfigure() { monitor_.configure(config_->fencing.devices); }
+  void reconfigure() {
+    monitor_.configure(config_->fencing.devices);
+    bmcs_.configure();
+  }
+  // Call about once a second, with the GUID in the partner's recent report.
+  void check_bmcs(const std::string& partner_guid) { bmcs_.poll(clock_->now(), presence().alive ? partner_guid : ""); }
   CommandReply test(const std::string& device);
   void partner_changed();
   void compare_targets(const FenceTargets& partner) { monitor_.compare_targets(partner); }
@@ -37,6 +43,8 @@ class FenceService {
   void save_memory(const BootId& boot, const BootMemory& memory) const;
   [[nodiscard]] BootMemory load_memory(const BootId& boot) const;
 
+  [[nodiscard]] TrustStore& store() { return store_; }
+  [[nodiscard]] const std::string& own_bmc_guid() const { return bmcs_.own_guid(); }
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   // True if one level of power devices last read "off", and hapair is not about to switch the partner on.
   [[nodiscard]] bool partner_stays_off() const;
@@ -58,6 +66,7 @@ class FenceService {
   PowerOnRecord power_on_;
   FenceMonitor monitor_;
   Fencer fencer_;
+  BmcCheck bmcs_;
 };
 
 }  // namespace hapair::agent

@@ -65,10 +65,6 @@ void describe_watchdog(const ccm::WatchdogSelfLayout& watchdog, control::v1::Ccm
   out.set_state(std::string(ccm::text_of(state)));
   out.set_problem(ccm::problem_of(watchdog));
   out.set_timeout_ms(watchdog.timeout_ms);
-  if (state == ccm::WatchdogState::armed) {
-    const Duration bound = ccm::reset_bound_of(std::chrono::milliseconds(watchdog.timeout_ms));
-    out.set_bound_ms(static_cast<std::uint64_t>(bound / std::chrono::milliseconds(1)));
-  }
   out.set_fed_until_ns(watchdog.fed_until_ns);
   out.set_fed_for(printable_line(std::string(ccm::name_in(watchdog.fed_for))));
   out.set_feeds(watchdog.feeds);

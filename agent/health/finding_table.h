@@ -131,6 +131,8 @@ inline constexpr auto kRows = std::to_array<FindingKind>({
      "wait a moment; if this lasts, then run on {other}: {advice}"},
     {"watchdog-unarmed", "leases", warning, node, none, kNothing, repair,
      "the watchdog of {node} is not armed", "run on {node}: hapair status --verbose"},
+    {"watchdog-untested", "leases", critical, node, endangers, kNothing, repair,
+     "{node} has no lease, because no test has let its watchdog reset it", "run on {other}: hapair drill run watchdog"},
     {"mailbox-trouble", "leases", warning, node, none, kNothing, repair,
      "{detail}", "run on {node}: hapair mailbox check"},
     {"too-few-mailbox-disks", "leases", critical, node, blocks, kNothing, repair,

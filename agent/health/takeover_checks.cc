@@ -56,6 +56,9 @@ Taker own_taker(const StatusReply& status, const HealthFacts& facts) {
               .enable_takeover = enable_here(status, facts),
               .faults = facts.local.faults.node,
               .has_devices = !status.fence_devices().empty()};
+  // That finding says why, and does not pass by itself.
+  const auto is_untested = [](const auto& finding) { return has_code(finding, "watchdog-untested"); };
+  if (std::ranges::any_of(facts.partner_report.extras(), is_untested)) return taker;
   for (const PoolStatus& pool : status.pools()) {
     if (pool.partner_state() == PoolState::serving && !pool.armed()) taker.unleased.push_back(pool.name());
   }
@@ -71,6 +74,7 @@ Taker partner_taker(const StatusReply& status, const HealthFacts& facts) {
               .enable_takeover = enable_on_partner(status.partner(), facts),
               .faults = view.faults,
               .has_devices = view.fences_on_request};
+  if (lacks_watchdog_test(status)) return taker;
   for (const PoolStatus& pool : status.pools()) {
     if (!view.lease.armed && pool.state() == PoolState::serving) taker.unleased.push_back(pool.name());
   }
@@ -127,6 +131,11 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
 }
 
 }  // namespace
+
+bool lacks_watchdog_test(const StatusReply& status) {
+  return status.ccm().watchdog().awaits_test() &&
+         (status.arbiter() == ArbiterKind::mailbox || status.arbiter() == ArbiterKind::corosync);
+}
 
 void check_own_mailbox(const StatusReply& status, const LocalFacts& facts, Findings& findings) {
   if (2 * status.mailbox_troubles_size() <= facts.voting_disks) return;

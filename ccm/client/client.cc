@@ -296,7 +296,9 @@ std::optional<WatchdogStanding> Client::watchdog() const {
   const Duration timeout = std::chrono::milliseconds(told->watchdog.timeout_ms);
   return WatchdogStanding{.armed = told->watchdog.state == static_cast<std::uint8_t>(WatchdogState::armed),
                           .timeout = timeout,
-                          .bound = reset_bound_of(timeout)};
+                          .bound = reset_bound_of(timeout),
+                          .container = told->watchdog.kind == static_cast<std::uint8_t>(WatchdogKind::container),
+                          .device = told->watchdog.device};
 }
 
 void Client::publish(const AgentBlockLayout& agent) { publish(agent, {}); }

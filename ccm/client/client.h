@@ -35,7 +35,9 @@ struct Progress {
 struct WatchdogStanding {
   bool armed = false;
   Duration timeout{};  // the device's effective timeout
-  Duration bound{};
+  Duration bound{};    // if the device keeps its timeout, which only a test can show
+  bool container = false;
+  decltype(WatchdogSelfLayout::device) device{};
 };
 
 class Client {

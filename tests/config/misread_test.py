@@ -118,6 +118,21 @@ class Misread(recipes_test.WithAgents):
             fence = f"ip=127.0.0.12 password_file={self.secret_file(content)}"
             self.assertIn("in its first line", self.said(FILES, EX_CONFIG, fence))
 
+    def test_an_agents_own_delay_is_shown_and_kept_from_the_agent(self):
+        agent = Path(self.files.write("fence_slow", '#!/bin/sh\ngrep delay && exit 1\nexit 0\n'))
+        agent.chmod(0o755)
+        self.said(FILES, 0)
+        text = self.file.read_text().replace('"type": "ipmi",', f'"agent": "{agent}",')
+        for delay, code, said in (("20", 0, "a fence first waits 20"), ("soon", 1, "whole seconds")):
+            self.file.write_text(text.replace('"password": "p"', f'"delay": "{delay}"'))
+            done = self.files.run("--config", self.file, "fence", "test")
+            self.assertEqual((done.returncode, said in done.stdout + done.stderr), (code, True), done)
+
+    def test_verbs_needs_rdma_devices(self):
+        done = self.files.run("init", "--dir", self.file.parent, "--node", "alpha", "--partner", "beta", "--link",
+                              "127.0.0.1=127.0.0.2", "--fabric", "verbs", input="")
+        self.assertEqual((done.returncode, "no link has an RDMA device" in done.stderr), (USAGE, True))
+
     def test_a_program_or_setting_that_others_can_change_is_named(self):
         script, include = (Path(self.files.write(f"open/{name}", "#!/bin/sh\n")) for name in ("script", "include"))
         self.said(SMB, 0)

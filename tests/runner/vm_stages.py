@@ -93,6 +93,8 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),
         vm("vm-iwarp", "the kernel's soft-iWARP", "contract siw", "iwarp-interop"),
         vm("vm-watchdog", "watchdog resets", "watchdog"),
+        vm("vm-watchdog-drill", "the test of i6300esb and of Intel's watchdog", "watchdog-drill"),
+        vm("vm-consumers", "1,000 consumers come and go on each soft RDMA device", "consumers siw", "consumers rxe"),
         vm("vm-scsi", "SCSI reservations", "scsi"),
         vm("vm-leases", "takeover without a fence device", "leases"),
         vm("vm-poison", "self-fencing", "poison"),

@@ -218,6 +218,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"stall-boot", [](World& w, NodeIndex n) { w.stall_boot(n); }},
       {"go-on-booting", [](World& w, NodeIndex n) { w.go_on_booting(n); }},
       {"crash", [](World& w, NodeIndex n) { w.power_off(n); }},
+      {"accept-watchdog", [](World& w, NodeIndex n) { w.set_watchdog_tested(n, true); }},
+      {"forget-watchdog", [](World& w, NodeIndex n) { w.set_watchdog_tested(n, false); }},
       {"lose-mains", [](World& w, NodeIndex n) { w.lose_mains(n); }},
       {"switch-off", [](World& w, NodeIndex n) { w.switch_off_by_hand(n); }},
       {"signs-slow", [](World& w, NodeIndex n) { w.reserved_disks().set_sign_time(n, milliseconds(6500)); }},
@@ -352,6 +354,8 @@ void Script::reset_intervals() {
   options.rails = rails_;
   options.vetoes = vetoes_;
   options.watchdog = watchdog_;
+  options.dead_watchdog = dead_watchdog_;
+  options.watchdog_tested = watchdog_tested_;
   options.limits = limits_;
   options.on_stop_failure = on_stop_failure_;
   options.fence_delays = fence_delays_;
@@ -416,6 +420,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       set_times_.emplace_back([on = words[2] == "on"](agent::EnginePolicy& policy) { policy.queries_power = on; });
     } else if (words[1] == "watchdog") {
       watchdog_ = words[2] == "on";
+      dead_watchdog_ = words[2] == "dead";
+      watchdog_tested_ = words[2] != "untested";
     } else if (words[1] == "on-stop-failure") {
       on_stop_failure_ = words[2] == "block" ? agent::OnStopFailure::block : agent::OnStopFailure::fence;
     } else if (words[1] == "parallel-actions") {

@@ -47,6 +47,8 @@ class Script {
   ccm::PoisonReset poison_reset_ = ccm::PoisonReset::watchdog;
   bool vetoes_ = false;
   bool watchdog_ = false;
+  bool dead_watchdog_ = false;
+  bool watchdog_tested_ = true;
   agent::SequenceLimits limits_;
   agent::OnStopFailure on_stop_failure_ = agent::OnStopFailure::fence;
   bool shipped_ = true;

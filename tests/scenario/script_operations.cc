@@ -72,6 +72,7 @@ std::expected<void, std::string> run_operation(World& world, NodeIndex node, std
   if (words[0] == "reload") return run_reload(world, node, words);
   if (words[0] == "release") {
     world.set_too_old(node, words[2] == "too-old");
+    world.set_last_release(node, words[2] == "last");
     return {};
   }
   if (words[0] == "storage") return change_storage(world, node, words);

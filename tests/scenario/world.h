@@ -69,6 +69,9 @@ struct WorldOptions {
   agent::OnStopFailure on_stop_failure = agent::OnStopFailure::fence;
   bool watchdog = false;  // each node has one, also without leases
   bool mailbox_has_watchdog = true;
+  // A watchdog that answers but never resets, so that no test has passed.
+  bool dead_watchdog = false;
+  bool watchdog_tested = true;  // at first
   Duration watchdog_time = seconds(3);
   // So many rails, over which the shipped handshake and session run (world_rails.h); 0: looks at the partner are a
   // stand-in that knows the whole world.
@@ -218,12 +221,15 @@ class World {
   void set_disk_fails(NodeIndex node, bool fails);
   void set_wrong_key(NodeIndex node, bool wrong);
   // The mailbox disk for that node, or for both.
+  void set_watchdog_tested(NodeIndex node, bool tested) { nodes_[node].watchdog_tested = tested; }
   void set_mailbox(NodeIndex node, std::size_t disk, bool works);
   void set_mailbox_disk(std::size_t disk, bool works);
   // Blank disks take their place. A hapaird notices that when it restarts.
   void replace_mailbox();
   // From its next status on, the node publishes no extension, like a release that is too old.
   void set_too_old(NodeIndex node, bool too_old) { too_old_.at(node) = too_old; }
+  // Likewise, its extension has the version of the last release.
+  void set_last_release(NodeIndex node, bool last) { last_release_.at(node) = last; }
   // So many of the writes by which ownership is decided are torn, or come to pass when they were given up long ago.
   void set_bad_writes(int per_cent);
   // Corosync (world_quorum.cc): its rings are cut or whole; of one node, it runs or not, and its quorum device is
@@ -548,6 +554,7 @@ class World {
     std::optional<Instant> fed_until;  // kept by the CCM beyond its clients' lives and its own
     Instant fed_at;
     bool watchdog_runs = false;
+    std::optional<bool> watchdog_tested;  // if an operator has changed it
     std::vector<Scheduled> deferred;
     std::uint64_t engine_steps = 0;
   };
@@ -749,6 +756,7 @@ class World {
   std::array<MailboxDisk, ccm::kMaxOwnershipDisks> disks_;
   int bad_writes_ = 0;  // of a hundred
   std::array<bool, kNodes> too_old_{};
+  std::array<bool, kNodes> last_release_{};
   std::mt19937_64 of_writes_;  // what becomes of them: what else is drawn stays as it is
   std::array<Corosync, kNodes> corosync_;
   bool ring_cut_ = false;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/core/model/status_extension.h"
 #include "ccm/wire/observation.h"
 #include "tests/scenario/world.h"
 
@@ -409,6 +410,11 @@ void World::carry_out(NodeIndex index, agent::EngineOutput output) {
   if (output.publish) {
     node.agent->block = node.agent->engine.block();
     node.agent->extension = too_old_.at(index) ? ccm::AgentExtensionLayout{} : node.agent->engine.extension();
+    if (last_release_.at(index)) {
+      auto layout = std::bit_cast<agent::StatusExtensionLayout>(node.agent->extension);
+      layout.version = 1;
+      node.agent->extension = std::bit_cast<ccm::AgentExtensionLayout>(layout);
+    }
     for (const auto& checker : checkers_) checker->on_published(*this, index, *node.agent->block);
   }
 }

@@ -78,6 +78,12 @@ std::string DeviceState::refusal() const {
     return "the partner's configuration names the same BMC or outlet, so one node would power itself off. It is not "
            "used; give each node its partner's address or outlet";
   }
+  if (target_ == DeviceTarget::this_node)
+    return "it is this node's own BMC, so it is not used; give each node its partner's address";
+  if (target_ == DeviceTarget::stranger) {
+    return "it reports another system GUID than the partner's own BMC, so it is not used; correct its address, which "
+           "\"ipmitool lan print\" shows on the partner";
+  }
   if (!untrusted()) return {};
   return "it read \"off\" while the partner was alive, and is not used until it reads \"on\"; check its address and "
          "outlet";
@@ -97,7 +103,7 @@ void review_trust(const DeviceStates& devices, Instant now, const Presence& part
 const DeviceState* proof_of_power_off(const DeviceStates& devices, Instant asked) {
   const auto proves = [asked](const DeviceState& device) {
     const auto& reading = device.reading();
-    return device.plan().status == StatusMeaning::power && !device.reserved() && !device.shared() && reading &&
+    return device.plan().status == StatusMeaning::power && !device.reserved() && !device.misdirected() && reading &&
            reading->began >= asked && reading->state == PowerState::off && device.trust().off_is_proof();
   };
   bool level_is_off = true;

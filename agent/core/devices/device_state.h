@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/core/devices/device_plan.h"
+#include "agent/core/devices/device_target.h"
 #include "agent/core/devices/device_trust.h"
 
 namespace hapair::agent {
@@ -36,6 +37,7 @@ class DeviceState {
   void set_reserved(bool reserved);
   // The partner's configuration names the same BMC or outlet, so one of the nodes would switch itself off.
   void set_shared(bool shared) { shared_ = shared; }
+  void set_target(DeviceTarget target) { target_ = target; }
 
   [[nodiscard]] DevicePlan& plan() { return plan_; }
   [[nodiscard]] const DevicePlan& plan() const { return plan_; }
@@ -44,6 +46,11 @@ class DeviceState {
   [[nodiscard]] const std::optional<Reading>& reading() const { return reading_; }
   [[nodiscard]] bool reserved() const { return reserved_; }
   [[nodiscard]] bool shared() const { return shared_; }
+  [[nodiscard]] DeviceTarget target() const { return target_; }
+  // It may switch another machine than the partner, so it is not used, and its readings prove nothing.
+  [[nodiscard]] bool misdirected() const {
+    return shared_ || target_ == DeviceTarget::this_node || target_ == DeviceTarget::stranger;
+  }
   [[nodiscard]] bool tries_other_settings() const { return tries_other_settings_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
   // An "off" reading can be the late result of this node's own power-off.
@@ -70,6 +77,7 @@ class DeviceState {
   bool tries_other_settings_ = false;
   bool reserved_ = false;
   bool shared_ = false;
+  DeviceTarget target_ = DeviceTarget::unknown;
 };
 
 // The devices, in the order in which a round tries them.

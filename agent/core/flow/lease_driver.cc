@@ -42,6 +42,8 @@ void LeaseDriver::bar_addresses(Instant now, PoolIndex pool) {
 
 msg::LeaseProblem LeaseDriver::problem(Instant now) const {
   if (view_.basis.enabled() && !view_.basis.has_watchdog()) return {LeaseCause::no_watchdog};
+  if (view_.basis.enabled() && view_.agreement.awaits_watchdog_test() && !view_.node_lease.bound())
+    return {LeaseCause::untested_watchdog};
   const LeaseCause cause = view_.agreement.withdrawn().value_or(LeaseCause::not_renewed);
   // Other times in the configuration keep no lease from being renewed.
   const std::optional<LeaseTerms>& promised = view_.store.wanted().pair.bound;
@@ -66,7 +68,8 @@ void LeaseDriver::log_state(Instant now, PoolIndex pool) {
   } else if (const auto at = absence_at(pool); at && now >= *at) {
     logged = Logged::absent;
     const std::optional<msg::LeaseProblem> disagreement =
-        view_.basis.has_watchdog() ? view_.source().agreement_problem() : std::nullopt;
+        view_.basis.has_watchdog() && !view_.agreement.awaits_watchdog_test() ? view_.source().agreement_problem()
+                                                                              : std::nullopt;
     out_.log(now, pool, 0, msg::NoLease{disagreement.value_or(problem(now))});
   }
 }

@@ -172,7 +172,7 @@ void StopRecovery::complete(Instant now) {
   const Duration wait = fenced ? view_.config.policy.fence_wait : Duration{};
   if (basis_.has_watchdog()) basis_.reset_at(now + wait);
   out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait});
-  if (!fenced && !basis_.has_watchdog()) out_.send(ResetNode{});
+  if (!fenced && !basis_.has_tested_watchdog()) out_.send(ResetNode{});
 }
 
 bool StopRecovery::delays_exit() const {

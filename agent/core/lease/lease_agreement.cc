@@ -64,6 +64,7 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
   const std::optional<PartnerView>& theirs = view_.partner.view();
   const std::optional<LeaseTerms>& terms = store_.wanted().pair.bound;
   if (!basis_.enabled()) return LeaseCause::terms_changed;
+  if (awaits_watchdog_test()) return LeaseCause::untested_watchdog;
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (left_running(i)) return LeaseCause::hapaird_stopping;
   }
@@ -77,6 +78,12 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
     return LeaseCause::terms_changed;
   if (!lease_.revoked() && now >= lease_.overdue_at()) return LeaseCause::not_renewed;
   return std::nullopt;
+}
+
+// During an upgrade, the partner cannot run the test yet, so the lease stays as it was.
+bool LeaseAgreement::awaits_watchdog_test() const {
+  const std::optional<PartnerView>& theirs = view_.partner.view();
+  return basis_.has_watchdog() && !basis_.has_tested_watchdog() && theirs && theirs->tests_watchdogs;
 }
 
 bool LeaseAgreement::left_running(PoolIndex pool) const {

@@ -44,6 +44,7 @@ class LeaseAgreement {
   [[nodiscard]] bool delays_exit(Instant now) const;
   [[nodiscard]] bool left_running(PoolIndex pool) const;
   [[nodiscard]] Instant offer_from() const { return offer_from_; }
+  [[nodiscard]] bool awaits_watchdog_test() const;
 
  private:
   void follow_offer();

@@ -48,6 +48,9 @@ class LeaseBasis {
   // Why Corosync's quorum is unusable for leases; otherwise empty.
   [[nodiscard]] const std::string& problem() const { return preconditions_.problem; }
   [[nodiscard]] bool has_watchdog() const { return preconditions_.watchdog; }
+  // Only such a watchdog backs a new promise. An untested one is still used to keep an old promise until it is
+  // cancelled.
+  [[nodiscard]] bool has_tested_watchdog() const { return preconditions_.watchdog && preconditions_.tested; }
   // Since when the watchdog has been fed only up to a deadline.
   [[nodiscard]] std::optional<Instant> guarded_since() const { return guarded_since_; }
   [[nodiscard]] std::optional<Instant> deadline() const { return requested_ ? requested_->until : std::nullopt; }

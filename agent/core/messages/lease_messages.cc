@@ -16,6 +16,8 @@ std::string LeaseProblem::render(const Names& names) const {
   switch (cause) {
     case LeaseCause::no_watchdog:
       return "the local ccmd or its watchdog is unavailable";
+    case LeaseCause::untested_watchdog:
+      return "this node's watchdog is untested (run on the partner: hapair drill run watchdog)";
     case LeaseCause::terms_changed:
       return corosync ? "the lease duration or Corosync's votes differ from what was agreed with the partner"
                       : "the lease duration or the mailbox disks differ from what was agreed with the partner";

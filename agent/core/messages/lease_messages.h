@@ -16,6 +16,7 @@ namespace hapair::agent::msg {
 
 enum class LeaseCause : std::uint8_t {
   no_watchdog,
+  untested_watchdog,
   terms_changed,
   not_renewed,
   hapaird_stopping,

@@ -329,10 +329,18 @@ struct VetoDone {  // answers AskVetoes
 // What this node's leases depend on (lease.h). Sent on a change.
 struct LeasePreconditions {
   bool watchdog = false;             // the watchdog is armed
+  bool tested = false;               // a test has let it reset this machine
   Duration bound{};                  // it resets this node at most this long after `fed_until`
   std::optional<Instant> fed_until;  // the FeedUntil deadline that ccmd has applied
   std::uint64_t mailbox = 0;         // mailbox_digest() or quorum_digest(); 0: unknown, or unusable for leases
   std::string problem{};             // arbiter corosync: why its quorum is unusable; otherwise empty
+
+  void take_watchdog(const LeasePreconditions& other) {
+    watchdog = other.watchdog;
+    tested = other.tested;
+    bound = other.bound;
+    fed_until = other.fed_until;
+  }
 };
 struct QuorumSeen {  // answers CheckQuorum if the check completed; otherwise the engine asks again
   QuorumCheck look;

@@ -232,6 +232,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   const auto more = std::bit_cast<StatusExtensionLayout>(extension);
   view.lease = read_lease(more);
   view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
+  view.tests_watchdogs = more.version >= 2;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {

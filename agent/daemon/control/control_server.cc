@@ -368,6 +368,14 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     case Request::kFenceTest:
       if (may_act(connection, reply)) tell(test_fence(*handler_, request.fence_test()), reply);
       break;
+    case Request::kWatchdogTest:
+      if (may_act(connection, reply)) {
+        const Duration reset = std::chrono::milliseconds(request.watchdog_test().reset_ms());
+        tell(handler_->record_watchdog_test(reset == Duration{} ? std::nullopt : std::optional(reset),
+                                            operator_of(connection)),
+             reply);
+      }
+      break;
     case Request::kDrill:
       if (may_act(connection, reply)) {
         tell(handler_->drill({.by = connection.peer().name,

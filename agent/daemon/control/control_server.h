@@ -58,6 +58,8 @@ class ControlHandler {
   virtual void expect_power_off() {}
   // Starts the fence device's status queries; status() has the results.
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
+  // Without a time, the watchdog counts as untested again.
+  virtual CommandReply record_watchdog_test(std::optional<Duration> /*reset*/, const std::string& /*by*/) { return {}; }
   // Logs a drill's progress. It must not affect any decision.
   virtual CommandReply drill(const DrillNote& note) = 0;
 

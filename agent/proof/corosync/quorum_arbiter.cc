@@ -44,10 +44,8 @@ void QuorumArbiter::take() {
   if (news.look) events_.step(QuorumSeen{std::move(*news.look)});
 }
 
-void QuorumArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  preconditions_.watchdog = standing.armed;
-  preconditions_.bound = standing.bound;
-  preconditions_.fed_until = fed_until;
+void QuorumArbiter::watchdog_changed(const LeasePreconditions& watchdog) {
+  preconditions_.take_watchdog(watchdog);
   events_.step(preconditions_);
 }
 

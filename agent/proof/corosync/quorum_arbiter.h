@@ -13,7 +13,6 @@
 #include "agent/core/engine.h"
 #include "agent/proof/corosync/quorum_watch.h"
 #include "ccm/base/time.h"
-#include "ccm/client/client.h"
 
 namespace hapair::agent {
 
@@ -29,7 +28,7 @@ class QuorumArbiter {
   QuorumArbiter(sd_event* loop, const Clock& clock, const AgentConfig& config, std::uint64_t run_id, Events events);
 
   void look() { watch_.look(); }
-  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
+  void watchdog_changed(const LeasePreconditions& watchdog);
   // Call about once a second, because a hung Corosync causes no event.
   void poll_watch() { take(); }
   [[nodiscard]] std::vector<std::string> troubles() const;

@@ -85,6 +85,16 @@ std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& res
   return line.empty() ? end : end + ": " + line;
 }
 
+// ipmitool prints the same for a BMC that is silent and for one that refuses the login.
+std::string with_usual_causes(const FenceDeviceConfig& device, const std::string& failure) {
+  if (device.address.empty() || (device.kind != FenceKind::ipmi && !is_bmc_agent(device))) return failure;
+  const bool ipmi = device.kind == FenceKind::ipmi || device.program.contains("ipmi");
+  return fmt::format(
+      "the BMC at {} does not answer, or refuses the login ({}). Check its power, its network, the username and the "
+      "password{}",
+      device.address, failure, ipmi ? ", and that IPMI over LAN is enabled, which it is not on many new servers" : "");
+}
+
 CallResult result_of(const FenceDeviceConfig& device, DeviceAction action, const ProcessResult& result) {
   return {.started = result.end != ProcessResult::End::could_not_start,
           .exit_code = result.end == ProcessResult::End::exited ? std::optional(result.code) : std::nullopt,

@@ -21,6 +21,8 @@ PowerState power_state_of(const FenceDeviceConfig& device, const ProcessResult& 
 ProcessResult redacted(const FenceDeviceConfig& device, ProcessResult result);
 // How the call ended and what it printed, on one line, without secrets.
 std::string failure_of(const FenceDeviceConfig& device, const ProcessResult& result);
+// For a BMC, says that it does not answer, and what to check. `failure` is that of a status query.
+std::string with_usual_causes(const FenceDeviceConfig& device, const std::string& failure);
 CallResult result_of(const FenceDeviceConfig& device, DeviceAction action, const ProcessResult& result);
 
 }  // namespace hapair::agent

@@ -128,7 +128,7 @@ std::vector<FenceFinding> FenceDevice::findings() const {
 DeviceHealth FenceDevice::health() const {
   if (contract_.status == StatusMeaning::none) return DeviceHealth::unmonitored;
   if (contract_.status == StatusMeaning::unusable) return DeviceHealth::unusable;
-  if (std::ranges::any_of(findings(), &FenceFinding::error) || state_.shared()) return DeviceHealth::misconfigured;
+  if (std::ranges::any_of(findings(), &FenceFinding::error) || state_.misdirected()) return DeviceHealth::misconfigured;
   if (state_.untrusted()) return DeviceHealth::untrusted;
   const auto& last = reading();
   if (!last) return DeviceHealth::unknown;
@@ -144,7 +144,7 @@ std::string FenceDevice::problem() const {
   if (contract_.status != StatusMeaning::unusable && !state_.refusal().empty()) add(state_.refusal());
   if (state_.trust().off_beside_others()) add("it reads \"off\", and the partner runs on another power supply");
   if (const auto& last = reading(); last && last->state == PowerState::unknown)
-    add("the status query failed: " + last->failure);
+    add(with_usual_causes(config_, "the status query failed: " + last->failure));
   if (health() == DeviceHealth::unverified) {
     add("it has not yet read \"on\" for a live partner, so \"already off\" is no proof");
   }

@@ -14,6 +14,7 @@ namespace hapair::agent {
 namespace {
 
 constexpr const char* kTrustFile = "fence-trust";
+constexpr std::string_view kTargetEntry = "target\n";
 constexpr std::size_t kMaxTrustEntries = 64;
 constexpr std::size_t kMaxTrustBytes = 4096;
 
@@ -75,25 +76,36 @@ TrustStore::TrustStore(sd_event* loop, const std::string& state_dir, const NodeN
   }
 }
 
-ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device) const {
-  std::string text = fmt::format("{}\n{}\n", partner_.view(), device.program);
+std::uint16_t stored_time(Duration time) {
+  return static_cast<std::uint16_t>(std::max<std::int64_t>((time + kStoredOffUnit - Duration(1)) / kStoredOffUnit, 1));
+}
+
+ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device, std::string_view kind) const {
+  std::string text = fmt::format("{}{}\n{}\n", kind, partner_.view(), device.program);
   for (const auto& [name, value] : device.options) text += fmt::format("{}={}\n", name, value);
   return ccm::digest_of(std::as_bytes(std::span(text)));
 }
 
-TrustEntry TrustStore::get(const FenceDeviceConfig& device) const {
-  const ccm::Digest identity = identity_of(device);
+TrustEntry TrustStore::get(const ccm::Digest& identity) const {
   const auto entry = std::ranges::find(entries_, identity, &TrustEntry::device);
   return entry == entries_.end() ? TrustEntry{.device = identity} : *entry;
 }
 
+DeviceTarget TrustStore::target_of(const FenceDeviceConfig& device) const {
+  return std::min(static_cast<DeviceTarget>(get(identity_of(device, kTargetEntry)).shared), DeviceTarget::stranger);
+}
+
+void TrustStore::set_target(const FenceDeviceConfig& device, DeviceTarget target) {
+  put({.device = identity_of(device, kTargetEntry), .shared = std::to_underlying(target)});
+}
+
 void TrustStore::set(const FenceDeviceConfig& device, const DeviceState& state) {
-  const TrustEntry stored = get(device);
-  TrustEntry next{.device = stored.device, .trust = state.trust().trust(), .shared = state.shared()};
-  if (const auto& off = state.plan().measured_off)
-    next.off_10ms =
-        static_cast<std::uint16_t>(std::max<std::int64_t>((*off + kStoredOffUnit - Duration(1)) / kStoredOffUnit, 1));
-  if (next == stored && !write_failed_) return;
+  const std::optional<Duration>& off = state.plan().measured_off;
+  put({identity_of(device), state.trust().trust(), state.shared(), off ? stored_time(*off) : std::uint16_t{0}});
+}
+
+void TrustStore::put(const TrustEntry& next) {
+  if (next == get(next.device) && !write_failed_) return;
   std::erase_if(entries_, [&](const TrustEntry& entry) { return entry.device == next.device; });
   if (entries_.size() == kMaxTrustEntries) entries_.erase(entries_.begin());
   entries_.push_back(next);

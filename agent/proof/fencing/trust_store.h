@@ -8,7 +8,12 @@
 //             ignores them.
 //   4         CRC32C of everything before it
 //
-// Losing the file is safe: every device is then unverified until it reads "on" while the partner is alive.
+// Two more kinds of entry have the digest of another text, so older releases ignore them. One has the result of a
+// watchdog's test (watchdog_service.h), with the time until the reset. The other has the DeviceTarget of a BMC in place
+// of the byte about the partner.
+//
+// Losing the file is safe: every device is then unverified until it reads "on" while the partner is alive, and the
+// watchdog is untested.
 #pragma once
 
 #include <expected>
@@ -33,6 +38,9 @@ struct TrustEntry {
 };
 static_assert(sizeof(TrustEntry) == 36);
 inline constexpr Duration kStoredOffUnit = std::chrono::milliseconds(10);
+inline constexpr Duration kLongestStoredOff = std::chrono::minutes(10);
+// Rounds up to TrustEntry::off_10ms.
+std::uint16_t stored_time(Duration time);
 
 std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries);
 std::expected<std::vector<TrustEntry>, std::string> decode_trust(std::span<const std::byte> bytes);
@@ -42,12 +50,16 @@ class TrustStore {
   using OnProblem = std::function<void(const std::string&)>;
   TrustStore(sd_event* loop, const std::string& state_dir, const NodeName& partner, OnProblem on_problem);
 
-  [[nodiscard]] TrustEntry get(const FenceDeviceConfig& device) const;
-  // Never blocks. Also repeats a write that failed.
+  [[nodiscard]] TrustEntry get(const ccm::Digest& identity) const;
+  [[nodiscard]] TrustEntry get(const FenceDeviceConfig& device) const { return get(identity_of(device)); }
+  [[nodiscard]] DeviceTarget target_of(const FenceDeviceConfig& device) const;
+  // These never block. They also repeat a write that failed.
+  void put(const TrustEntry& next);
   void set(const FenceDeviceConfig& device, const DeviceState& state);
+  void set_target(const FenceDeviceConfig& device, DeviceTarget target);
 
  private:
-  [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device) const;
+  [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device, std::string_view kind = "") const;
 
   NodeName partner_;
   OnProblem on_problem_;

@@ -55,10 +55,8 @@ void MailboxArbiter::seen() {
   }
 }
 
-void MailboxArbiter::watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until) {
-  preconditions_.watchdog = standing.armed;
-  preconditions_.bound = standing.bound;
-  preconditions_.fed_until = fed_until;
+void MailboxArbiter::watchdog_changed(const LeasePreconditions& watchdog) {
+  preconditions_.take_watchdog(watchdog);
   step_(preconditions_);
 }
 

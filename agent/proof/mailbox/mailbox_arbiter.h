@@ -13,7 +13,6 @@
 #include "agent/core/engine.h"
 #include "agent/proof/mailbox/ownership_disks.h"
 #include "ccm/base/time.h"
-#include "ccm/client/client.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::agent {
@@ -28,7 +27,7 @@ class MailboxArbiter {
   MailboxArbiter(sd_event* loop, const AgentConfig& config, const Parts& parts, std::function<void(const Event&)> step);
 
   void run(const RunBallot& command);
-  void watchdog_changed(const ccm::WatchdogStanding& standing, const std::optional<Instant>& fed_until);
+  void watchdog_changed(const LeasePreconditions& watchdog);
   // Call about once a second. Reads the disks to learn their area IDs, and so that an idle node notices a failure.
   void poll();
   [[nodiscard]] std::vector<std::string> troubles() const { return disks_->troubles(); }

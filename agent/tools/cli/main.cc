@@ -19,6 +19,7 @@ int main(int argc, char** argv) {
   add_mailbox(line);
   add_drbd(line);
   add_fence(line);
+  add_watchdog(line);
   add_cluster(line);
   add_others(line);
   add_init(line);

@@ -31,6 +31,7 @@
 #include "agent/tools/drills/recovery.h"
 #include "agent/tools/drills/report.h"
 #include "agent/tools/drills/setting.h"
+#include "agent/tools/drills/watchdog_test.h"
 #include "agent/tools/render/answer.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/version/version.h"
@@ -162,8 +163,10 @@ class Drill {
   }
 
   // Checks again, because the operator may have taken long to confirm.
-  [[nodiscard]] Ready poll_again() const {
-    const auto missing = missing_of(readiness(*fault_, config_, observe_pair(common_, drills_)));
+  Ready poll_again() {
+    const PairView view = observe_pair(common_, drills_);
+    const auto missing = missing_of(readiness(*fault_, config_, view));
+    if (fault_->name == "watchdog" && view.there) watchdog_.emplace(common_, drills_, *view.there);
     if (missing.empty()) return {};
     return refused(
         fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, bullet_list(missing)));
@@ -265,7 +268,11 @@ class Drill {
                        const std::string& where) {
     auto started = LineSession::start(words, inherited);
     if (!started) return refused(started.error());
-    const auto ready = started->await("ready", kPartnerTimeout);
+    // The observer's guardian first asks each fence device, perhaps twice.
+    Duration patience = kPartnerTimeout;
+    for (const agent::FenceDeviceConfig& device : config_.fencing.devices)
+      patience += where == node_ ? 2 * device.timeout : Duration{};
+    const auto ready = started->await("ready", patience);
     if (!ready) return refused(fmt::format("cannot start the drill helper on {}: {}", where, started->complaint()));
     if (ready->contains("refused")) return refused(ready->value("refused", std::string()));
     if (!session && where == partner_) boot_id_ = ready->value("boot_id", std::string());
@@ -350,11 +357,14 @@ class Drill {
     return false;
   }
   void await_done(LineSession& session, std::int64_t behind_ns) {
-    const Instant until = clock_.now() + kUndoTimeout;
+    const Instant until = clock_.now() + (watchdog_ ? drills_.longest : kUndoTimeout);
     while (clock_.now() < until) {
       read_probe();
       for (const Json& line : session.take()) {
         if (line.contains("failed")) problem_ = line.value("failed", std::string());
+        if (line.contains("last_feed_ns"))
+          last_feed_ =
+              instant_of_ns(line.value("last_feed_ns", std::int64_t{0}) - behind_ns - partner_clock_.uncertain_ns);
         if (line.contains("done_ns")) done_ns_ = line.value("done_ns", std::int64_t{0}) - behind_ns;
       }
       if (done_ns_ != 0 || !problem_.empty() || session.over()) return;
@@ -366,6 +376,13 @@ class Drill {
   // Waits for the expected result, or for the time limit.
   void follow() {
     if (fault_->pools == Pools::stay) return pump_for(lasts_);
+    if (watchdog_) {
+      if (!last_feed_) return;
+      return watchdog_->watch(*last_feed_, instant_of_ns(fault_ns_) + drills_.longest - kAfterUndo, [this] {
+        pump_for(milliseconds(50));
+        return instant_of_ns(last_alive_ns_);
+      });
+    }
     const Instant until = clock_.now() + drills_.longest - kAfterUndo;
     while (clock_.now() < until) {
       pump_for(milliseconds(100));
@@ -413,7 +430,9 @@ class Drill {
     Recovery recovery(common_, config_, instant_of_ns(fault_ns_), fault_->pools == Pools::taken && !problem_.empty(),
                       [this](const std::string& what) { tell(fmt::format("drill {}: {}", number_, what)); });
     while (true) {
-      not_protected_ = missing_of(protection(config_, observe_pair(common_, drills_)));
+      const PairView view = observe_pair(common_, drills_);
+      not_protected_ = missing_of(protection(config_, view));
+      if (watchdog_ && !watchdog_->record(view) && not_protected_.empty()) not_protected_ = {watchdog_->sentence()};
       if (not_protected_.empty()) protected_ns_ = ns_of(clock_.now());
       if (not_protected_.empty() || clock_.now() >= until) return;
       recovery.look();
@@ -489,6 +508,10 @@ class Drill {
                {"not_protected", not_protected_},
                {"expected", expectation(*fault_, config_)},
                {"measured", measure(*fault_, config_, seen)}};
+    if (watchdog_) {
+      drill["watchdog"] = {{"ok", watchdog_->passed()}, {"text", watchdog_->sentence()}};
+      if (watchdog_->passed()) drill["watchdog"]["reset_ms"] = ms_of(watchdog_->reset().value_or(Duration{}));
+    }
     const Archive archive(config_.state_dir);
     std::vector<Json> earlier = archive.all();
     std::erase_if(earlier, [&](const Json& other) {
@@ -529,6 +552,8 @@ class Drill {
   std::optional<LineSession> there_;
   std::optional<LineSession> here_;
   std::optional<LineSession> probe_;
+  std::optional<WatchdogTest> watchdog_;
+  std::optional<Instant> last_feed_;
   std::vector<Try> tries_;
   std::int64_t fault_ns_ = 0;
   std::int64_t done_ns_ = 0;

@@ -21,9 +21,11 @@
 #include "agent/daemon/resources/resource_call.h"
 #include "agent/tools/drills/network_filter.h"
 #include "agent/tools/drills/partner_power.h"
+#include "agent/tools/drills/power_button.h"
 #include "agent/tools/drills/recovery.h"
 #include "agent/tools/drills/scarcity.h"
 #include "agent/tools/drills/setting.h"
+#include "agent/tools/drills/watchdog_injector.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/unix_socket.h"
 #include "ccm/fabric/shm/port_file.h"
@@ -334,7 +336,9 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(c
                     "\"inject\": [...], \"undo\": [...]}}",
                     fault.name));
   }
+  if (fault.place == Place::observer && fault.pools == Pools::taken) return power_button_blocker();
   if (fault.place == Place::observer) return std::make_unique<NullInjector>();
+  if (fault.name == "watchdog") return watchdog_injector(place);
   if (fault.name.starts_with("agent-") || fault.name.starts_with("ccmd-")) return signal_injector(fault, place);
   if (fault.name == "resource-fail") return resource_injector(place.config);
   if (fault.name == "reboot") return reboot_injector();

@@ -3,6 +3,7 @@
 
 #include <expected>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "agent/config/agent_config.h"
@@ -22,6 +23,8 @@ class FaultInjector {
   virtual Done inject() = 0;
   // Also call it after a failed inject(), which may have been half done. A second call does nothing.
   virtual Done undo() = 0;
+  // When the watchdog was last fed, if inject() has left it to expire.
+  [[nodiscard]] virtual std::optional<Instant> last_feed() const { return std::nullopt; }
 
  protected:
   FaultInjector() = default;

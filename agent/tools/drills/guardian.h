@@ -10,7 +10,7 @@
 //   (none)   {"ready": true, "node": ..., "boot_id": ...}, or {"refused": SENTENCE} if nothing was done
 //   time     {"now_ns": ..., "wall_us": ...}, to compare the nodes' clocks
 //   go       {"injecting_ns": ...} and {"done_ns": ...}, or {"failed": SENTENCE} after undoing. For a fault that ends
-//            the node, {"alive_ns": ...} follows every 5 ms.
+//            the node, {"alive_ns": ...} follows every 5 ms. The fault "watchdog" adds "last_feed_ns" to "done_ns".
 //   undo     {"undone_ns": ..., "why": "asked"|"time"|"gone", "problem": ...}, and it exits
 #pragma once
 

@@ -56,6 +56,11 @@ class Measurement {
   Json result() {
     Json figures = Json::object();
     report_detection(figures);
+    const auto leaves = [](const Entry& entry) { return entry.field("verdict") == heartbeat::Verdict::leaving; };
+    const bool cuts_power = fault_->place == Place::observer && fault_->pools == Pools::taken;
+    if (cuts_power && (first(node_, "verdict", leaves, 0) != nullptr ||
+                       first(partner_, "shutdown", [](const Entry&) { return true; }, 0) != nullptr))
+      figures["shut_down"] = true;
     report_pools(figures);
     const Json outages = report_client(figures);
     if (seen_->protected_ns != 0) figures["protected_again_ms"] = ms(seen_->protected_ns);

@@ -17,19 +17,27 @@ using agent::ProcessResult;
 
 constexpr Duration kAgainAfter = std::chrono::seconds(2);
 
-ProcessResult ask_device(const FenceDeviceConfig& device, std::string_view action) {
-  return agent::redacted(device, agent::run_to_end(agent::fence_call(device, action)));
+// Like hapaird, tries the device's other settings after a timeout, and keeps them if they work.
+ProcessResult ask_device(FenceDeviceConfig& device, std::string_view action) {
+  ProcessResult result = agent::run_to_end(agent::fence_call(device, action));
+  const auto other = agent::type_of(device).fallback(device);
+  if (result.end != ProcessResult::End::timed_out || !other) return result;
+  result = agent::run_to_end(agent::fence_call(*other, action));
+  if (result.succeeded()) device = *other;
+  return result;
 }
 
-bool reads_on(const FenceDeviceConfig& device) {
-  return agent::power_state_of(device, agent::run_to_end(agent::fence_call(device, "status"))) == agent::PowerState::on;
+bool reads_on(FenceDeviceConfig& device) {
+  return agent::power_state_of(device, ask_device(device, "status")) == agent::PowerState::on;
 }
 
-std::expected<void, std::string> order(const FenceDeviceConfig& device, std::string_view action) {
+std::expected<void, std::string> order(FenceDeviceConfig& device, std::string_view action) {
   const ProcessResult result = ask_device(device, action);
   if (result.succeeded()) return {};
-  return std::unexpected(fmt::format("fence device {} failed to run \"{}\": {}", device.name, action,
-                                     agent::objection_of(result, device.program)));
+  const std::string failure = fmt::format("\"{}\" failed: {}", action, agent::failure_of(device, result));
+  const bool off = action == "status" && agent::power_state_of(device, result) == agent::PowerState::off;
+  return std::unexpected(fmt::format("fence device {}: {}", device.name,
+                                     off ? "it reads \"off\"" : agent::with_usual_causes(device, failure)));
 }
 
 }  // namespace
@@ -42,7 +50,7 @@ PartnerPower::PartnerPower(const agent::FencingConfig& fencing) {
 }
 
 std::expected<void, std::string> PartnerPower::all(std::string_view action) const {
-  for (const FenceDeviceConfig& device : devices_) {
+  for (FenceDeviceConfig& device : devices_) {
     if (device.level != devices_.front().level) break;
     if (auto done = order(device, action); !done) return done;
   }
@@ -55,7 +63,7 @@ bool PartnerPower::in_first_level(std::string_view name) const {
 }
 
 bool PartnerPower::first_level_is_on() const {
-  return std::ranges::all_of(devices_, [this](const FenceDeviceConfig& device) {
+  return std::ranges::all_of(devices_, [this](FenceDeviceConfig& device) {
     return device.level != devices_.front().level || reads_on(device);
   });
 }
@@ -66,7 +74,7 @@ std::expected<bool, std::string> PartnerPower::on_again(Duration wait_limit) con
   bool switched = false;
   while (true) {
     std::expected<void, std::string> done;
-    for (const FenceDeviceConfig& device : devices_ | std::views::reverse) {
+    for (FenceDeviceConfig& device : devices_ | std::views::reverse) {
       if (reads_on(device)) continue;
       const auto on = order(device, "on");
       switched |= on.has_value();

@@ -26,7 +26,8 @@ class PartnerPower {
  private:
   [[nodiscard]] bool first_level_is_on() const;
 
-  std::vector<agent::FenceDeviceConfig> devices_;  // in the order of their levels
+  // In the order of their levels, with the settings that have worked.
+  mutable std::vector<agent::FenceDeviceConfig> devices_;
 };
 
 }  // namespace hapair::drills

@@ -10,7 +10,9 @@
 #include "agent/core/model/inhibition.h"
 #include "agent/core/model/transitions.h"
 #include "agent/daemon/resources/resource_call.h"
+#include "agent/health/finding.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/wire/watchdog_layout.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::drills {
@@ -47,10 +49,12 @@ std::string sentence_of(const HealthFinding& finding) { return finding.text() + 
 void check_health(const Status& here, const Status& there, std::vector<Point>& points) {
   constexpr const char* kHealthy = "hapair health is ok on both nodes";
   std::set<std::string> seen;
+  // A drill is how that ends, and the devices can be tested in any order.
+  const auto awaits_test = [](const HealthFinding& finding) { return agent::has_code(finding, "watchdog-untested"); };
   const bool held = !missing_of(points).empty();
   for (const Status* status : {&here, &there}) {
     for (const HealthFinding& finding : status->health().findings()) {
-      if (seen.insert(finding.text()).second && !(held && finding.planned()))
+      if (!awaits_test(finding) && seen.insert(finding.text()).second && !(held && finding.planned()))
         add(points, kHealthy, false, sentence_of(finding));
     }
   }
@@ -125,8 +129,14 @@ void check_restarts(const agent::AgentConfig& config, const Status& there, std::
 void check_takeover(const Fault& fault, const agent::AgentConfig& config, const PairView& view,
                     std::vector<Point>& points) {
   const std::string partner = config.pair.partner.text();
-  // A power-off also tests the fence device, which needs no pool.
-  if (fault.name != "power-off") {
+  if (fault.name == "watchdog" && view.there) {
+    const control::v1::WatchdogStatus& watchdog = view.there->ccm().watchdog();
+    add(points, fmt::format("{} has a hardware watchdog", partner),
+        watchdog.state() == ccm::WatchdogState::armed && !watchdog.container(),
+        fmt::format("{} has no armed hardware watchdog; see hapair status --verbose there", partner));
+  }
+  // These two also test a device, which needs no pool.
+  if (fault.name != "power-off" && fault.name != "watchdog") {
     add(points, fmt::format("{} has a pool to take over", partner),
         std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
         fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));

@@ -168,6 +168,14 @@ void judge(Json& drill, const std::vector<Json>& earlier) {
   const std::string problem = text(drill, "problem");
   drill["checks"] = Json::array();
   check(drill, "fault made and undone", problem.empty(), problem.empty() ? text(drill, "what") : problem);
+  if (const Json watchdog = drill.value("watchdog", Json()); watchdog.is_object())
+    check(drill, "watchdog resets", watchdog.value("ok", false), text(watchdog, "text"));
+  if (figures.value("shut_down", false)) {
+    check(drill, "power cut", false,
+          text(drill, "partner") +
+              " shut down cleanly, so the device may only press its power button, which would not stop a hung node; "
+              "check the BMC's settings");
+  }
   judge_verdict(drill, expected, figures);
   judge_pools(drill, expected, figures);
   judge_client(drill, expected, figures);

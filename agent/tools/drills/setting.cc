@@ -20,7 +20,10 @@ namespace {
 // them.
 std::optional<Status> status_in(Json json) {
   if (!json.is_object() || json.contains("error")) return std::nullopt;
-  for (const char* counters : {"ccm", "control", "tally"}) json.erase(counters);
+  for (const char* counters : {"control", "tally"}) json.erase(counters);
+  if (Json& ccm = json["ccm"]; ccm.is_object()) {
+    for (const char* counters : {"rails", "networks"}) ccm.erase(counters);
+  }
   google::protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
   Status status;

@@ -194,7 +194,9 @@ std::string watchdog(const StatusReply& status, const Style& style) {
                              .timeout_ms = watchdog.timeout_ms(),
                              .fed_until_ns = watchdog.fed_until_ns(),
                              .fed_for = watchdog.fed_for(),
-                             .container = watchdog.container()},
+                             .container = watchdog.container(),
+                             .untested = watchdog.untested(),
+                             .reset_ms = watchdog.reset_ms()},
                             status.now_ns(), style),
               style);
 }

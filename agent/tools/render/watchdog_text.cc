@@ -26,9 +26,15 @@ std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, 
   if (watchdog.state.empty() || watchdog.state == ccm::WatchdogState::none) return "not configured (ccm.watchdog)";
   std::string problem = toned(watchdog.problem, Tone::bad, style);
   if (watchdog.timeout_ms == 0) return problem;
-  const std::string resets = fmt::format("{} {} {} after its last feed; ", watchdog.device,
-                                         watchdog.container ? "kills this container" : "resets this node",
-                                         duration_text(static_cast<std::int64_t>(watchdog.timeout_ms) * kNsPerMs)) +
+  const std::uint64_t after_ms = watchdog.reset_ms != 0 ? watchdog.reset_ms : watchdog.timeout_ms;
+  const std::string resets = fmt::format("{} {} {} after its last feed{}; ", watchdog.device,
+                                         watchdog.container  ? "kills this container"
+                                         : watchdog.untested ? "should reset this node"
+                                                             : "resets this node",
+                                         duration_text(static_cast<std::int64_t>(after_ms) * kNsPerMs),
+                                         watchdog.untested        ? ", but is untested"
+                                         : watchdog.reset_ms != 0 ? ", as tested"
+                                                                  : "") +
                              feeding(watchdog, now_ns, style);
   return watchdog.problem.empty() ? resets : problem + "; " + resets;
 }

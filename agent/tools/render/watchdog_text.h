@@ -19,6 +19,8 @@ struct WatchdogSummary {
   std::int64_t fed_until_ns = 0;  // 0: no client has a deadline
   std::string fed_for;
   bool container = false;  // true: it kills the node's container; false: it resets the machine
+  bool untested = false;
+  std::uint64_t reset_ms = 0;  // the tested time until the reset; 0: unknown
 };
 
 std::string watchdog_text(const WatchdogSummary& watchdog, std::int64_t now_ns, const Style& style);

@@ -40,6 +40,18 @@ exec 3<>$(ls /dev/vport*p1); while :; do head -c 1 /dev/zero >&3; cat <&3 | sets
 WantedBy=basic.target
 """
 
+# An operator who has measured QEMU's i6300esb, as tested_watchdogs.py does, says so on each server that has one.
+ACCEPT_WATCHDOG = """[Unit]
+After=hapaird.service
+ConditionPathExists=/dev/watchdog0
+ConditionPathExists=!/etc/test-watchdog
+[Service]
+ExecStart=/bin/sh -c 'for try in 1 2 3 4 5 6 7 8 9; do \
+hapair watchdog accept --reset-ms $(cat /sys/class/watchdog/watchdog0/timeout)000 && break; sleep $try; done'
+[Install]
+WantedBy=hapaird.service
+"""
+
 
 class DebianMachine(Machine):
     memory_mb = 1024
@@ -135,11 +147,12 @@ def add_lab(root, machine):
     # See tests/vm/labs/init.
     root.write("/etc/modprobe.d/lab.conf", "options virtio_net napi_tx=0\n")
     root.write("/etc/systemd/system/lab-shell.service", SHELL)
+    root.write("/etc/systemd/system/lab-watchdog.service", ACCEPT_WATCHDOG)
     root.write("/etc/tmpfiles.d/lab.conf", "f /tmp/partner-power 0644 - - - on\n")
     root.write("/etc/initramfs-tools/modules", "\n".join(DISK_MODULES) + "\n")
     root.write("/etc/initramfs-tools/conf.d/lab", "MODULES=list\nCOMPRESS=zstd\n")
     root.install_modules(*DISK_MODULES, *SYSTEM_MODULES)
-    root.run("systemctl", "enable", "lab-shell")
+    root.run("systemctl", "enable", "lab-shell", "lab-watchdog")
     root.run("systemctl", "set-default", "multi-user.target")
     root.run("ldconfig")
     # They would fetch packages, at an hour that they choose.

@@ -98,6 +98,18 @@ class LeasedUpgradeStory(UpgradeStory):
         self.lab.boot(victim)
         self.wait_leased()
 
+    def test_watchdog(self, observer, server):
+        """The upgrade step, under the clients' load."""
+        self.wait_leased()
+        server.must("touch /etc/test-watchdog; hapair watchdog forget", LONG_S)
+        wait("the drill can start", lambda: observer.run("hapair drill plan watchdog", LONG_S)[0] == 0)
+        observer.must("systemd-run --unit drill --remain-after-exit hapair drill run watchdog --yes pair")
+        server.wait_off()
+        self.pair.wait_writes()
+        self.lab.boot(server)
+        wait("the drill has ended", lambda: "running" not in observer.must("systemctl show -P SubState drill"))
+        expect("NOT" not in observer.hapair("drill report"), "the drill has passed")
+
     def run(self):
         limit = """-e 's/"pools": /"giveback": {"limit_within_ms": 60000}, &/'"""
         self.pair.set_up("--mailbox /dev/disk/by-id/virtio-mailbox", f"{SLOWEST_HEARTBEATS} {limit}")
@@ -109,6 +121,7 @@ class LeasedUpgradeStory(UpgradeStory):
         self.alpha.must("cp -a --remove-destination /root/current/usr / && systemctl restart hapaird", LONG_S)
         self.pull_cord(self.beta, "one ccmd is not upgraded")
         self.alpha.must("hapair restart", LONG_S)
+        self.test_watchdog(self.alpha, self.beta)
         for victim in self.lab.servers:
             self.pull_cord(victim, "both nodes are upgraded")
         self.pair.verify()

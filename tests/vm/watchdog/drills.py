@@ -17,8 +17,8 @@ DRILL_PATIENCE_S = 300
 
 
 class DrillPair(Pair):
-    def __init__(self, lab):
-        super().__init__(lab)
+    def __init__(self, lab, fabrics=None):
+        super().__init__(lab, fabrics)
         self.keys = {}
         for name in ("host", "client"):
             path = os.path.join(lab.folder, f"{name}.key")

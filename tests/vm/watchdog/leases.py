@@ -14,15 +14,18 @@ from vm.watchdog.watchdog import NOISE_S, Resets
 WATCHDOG_S = 3
 LEASE_MS, STOP_MS = 4000, 4000
 OVER_MS = LEASE_MS + STOP_MS - 750 * WATCHDOG_S + (2 * WATCHDOG_S + 1) * 1000  # what an owner tells its partner: agent/core/arbiter/lease.h
-MAILBOX = "/dev/vda"
+MAILBOX = "/dev/disk/by-id/virtio-mailbox"
 MAILBOX_BYTES = 1 << 20
 CLOCKS_MS = 300  # two machines' clocks, read over a serial port of an emulated machine
 
 
 class LeaseMachine(Machine):
+    def watchdog_hardware(self):
+        return ["-device", "i6300esb"]
+
     def more_hardware(self):
         image = os.path.join(self.lab, "mailbox.img")
-        return ["-device", "i6300esb", "-action", "watchdog=reset",
+        return [*self.watchdog_hardware(), "-action", "watchdog=reset",
                 "-blockdev", f"driver=file,filename={image},locking=off,node-name=mailbox-file",
                 "-blockdev", "driver=raw,file=mailbox-file,node-name=mailbox",
                 "-device", "virtio-blk-pci,drive=mailbox,share-rw=on,write-cache=off"]
@@ -40,19 +43,32 @@ class LeaseLab(Lab):
 
 
 class LeasePair(Pair):
+    watchdog_ms = WATCHDOG_S * 1000
+    watchdog_modules = dict.fromkeys(NODES, "i6300esb")
+
     def __init__(self, lab):
         super().__init__(lab, {node: "iwarp" for node in NODES})
 
     def configuration(self, node):
         configuration = super().configuration(node)
-        configuration["ccm"] |= {"watchdog": {"device": "/dev/watchdog0", "timeout_ms": WATCHDOG_S * 1000},
+        configuration["ccm"] |= {"watchdog": {"device": "/dev/watchdog0", "timeout_ms": self.watchdog_ms},
                                  "mailbox_disks": [{"name": "mailbox", "device": MAILBOX}]}
         configuration |= {"arbiter": "mailbox", "lease": {"duration_ms": LEASE_MS, "stop_ms": STOP_MS}, "fencing": {"devices": []}}
         return configuration
 
     def configure(self, node):
         super().configure(node)
-        self.machines[node].must(f"modprobe -a i6300esb virtio_blk; until [ -b {MAILBOX} ]; do sleep 0.1; done")
+        self.machines[node].must(f"mkdir -p /dev/disk/by-id; ln -sf ../../vda {MAILBOX}")  # there is no udev
+        self.machines[node].must(f"modprobe -a {self.watchdog_modules[node]} virtio_blk; until [ -b {MAILBOX} ]; do sleep 0.1; done")
+
+    def start(self, node):
+        super().start(node)
+        self.accept_watchdog(node)
+
+    def accept_watchdog(self, node):
+        """tested_watchdogs.py measures this device."""
+        command = f"hapair watchdog accept --reset-ms {self.watchdog_ms}"
+        self.wait(lambda: self.machines[node].run(command)[0] == 0, f"{node} accepts its watchdog")
 
     def under_leases(self):
         """Each pool at home and leased, and the partner may wait for the end of that."""
@@ -83,7 +99,7 @@ class Story:
     def cut_off(self):
         """alpha loses every link and the disk: nothing of it can be seen, and it can see nothing."""
         pair, alpha = self.pair, self.pair.machines["alpha"]
-        device = alpha.must(f"basename $(readlink /sys/block/{os.path.basename(MAILBOX)}/device)").strip()
+        device = alpha.must(f"basename $(readlink /sys/block/vda/device)").strip()
         since = time.monotonic() * 1000
         alpha.must(f"echo {device} > /sys/bus/virtio/drivers/virtio_blk/unbind")
         alpha.fault("link-cut")

@@ -62,6 +62,8 @@ Exit fence_test(const Common& common, const std::string& name) {
     if (device.reading() == agent::PowerState::on || device.reading() == agent::PowerState::off) {
       text += fmt::format(", reads {} ({})", device.reading(), duration_text(device.took_ns()));
     }
+    if (device.identified()) text += ", is the partner's BMC";
+    if (device.delay_ns() > 0) text += ", and a fence first waits " + duration_text(device.delay_ns());
     text += device.problem().empty() ? "\n" : "\n  " + wrapped(device.problem(), 2, style_of_terminal().width) + "\n";
   }
   if (common.json) {

@@ -341,6 +341,10 @@ Exit initialise(Common common, const InitOptions& options) {
   }
   show("For the pools on DRBD, after that:", first_copy_commands(plan->pools));
   show("On a client:", connect);
+  std::vector<std::string> drills;
+  if (plan->against_partner) drills.emplace_back("hapair drill run power-off");
+  if (!plan->watchdog.empty()) drills.emplace_back("hapair drill run watchdog    # there is no lease until then");
+  show("Test the devices, on each node in turn. Each needs ssh to the other as root:", drills);
   show("Correct these problems first (hapair check lists them too):", problems);
   if (common.json) print_json(json);
   return exit;
@@ -379,6 +383,9 @@ void add_init(CommandLine& line) {
   add("--node", options->node, "this node's name (default: the host name)", "NAME");
   add("--partner", options->partner, "the partner's name", "NAME");
   add("--link", options->links, "both nodes' addresses on a shared network; repeat for up to 4 links", "OWN=PARTNER");
+  add("--fabric", options->fabric, "iwarp works on any network; verbs uses the links' RDMA adapters", "FABRIC")
+      .one_of({"iwarp", "verbs"})
+      .show_default();
   add("--fence", options->fence, "the device that powers off the partner: \"ipmi\" or a fence agent, with options",
       "'AGENT NAME=VALUE...'");
   add("--partner-fence", options->partner_fence, "the device that powers off this node, for the partner's file",

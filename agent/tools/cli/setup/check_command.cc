@@ -56,7 +56,7 @@ void check_boot_id(const agent::AgentConfig& config, std::vector<std::string>& p
                      "use /run/hapair-boot-id, which hapair-node-init creates at each start");
 }
 
-void add_watchdog(const agent::AgentConfig& config, Json& json) {
+void add_watchdog_json(const agent::AgentConfig& config, Json& json) {
   const auto kind = watchdog_kind_of(config);
   if (!kind) return;
   const bool container = *kind == ccm::WatchdogKind::container;
@@ -77,8 +77,9 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
   const auto& watchdog = config.pair.watchdog;
   if (watchdog && !watchdog->names_container() && ::access(watchdog->device.c_str(), F_OK) != 0) {
     warnings.push_back(
-        fmt::format("the watchdog {} does not exist, so leases are unavailable. Load its driver with modprobe, or "
-                    "correct ccm.watchdog.device. softdog is not enough, because it fails with the kernel",
+        fmt::format("the watchdog {} does not exist, so leases are unavailable. Load its driver with modprobe, at each "
+                    "boot, or correct ccm.watchdog.device. Proxmox VE blacklists the drivers, and its watchdog-mux "
+                    "takes the device. softdog is not enough, because it fails with the kernel",
                     watchdog->device));
   }
   for (const ccm::NetworkConfig& network : config.pair.networks) {
@@ -205,7 +206,7 @@ Exit check(const Common& common, const std::string& file) {
       const auto quorum = check_quorum(*config);
       json["warnings"] = warnings_of(*config, quorum, found);
       json["access"] = found.access;
-      add_watchdog(*config, json);
+      add_watchdog_json(*config, json);
       json.update(forecast_json(*config));
       json["setup"] = setup_json(*config);
       json["lease_gain"] = lease_gain_json(lease_gain_of(*config));

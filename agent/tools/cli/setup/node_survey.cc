@@ -19,10 +19,10 @@
 #include <string_view>
 
 #include <netdb.h>
-#include <sstream>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
+#include "agent/config/own_bmc.h"
 #include "agent/storage/mount_table.h"
 #include "agent/tools/cli/setup/early_boot_survey.h"
 #include "agent/tools/cli/setup/network_managers.h"
@@ -210,15 +210,7 @@ std::map<std::string, std::string> own_addresses() {
 std::string own_bmc_address() {
   const std::string program = agent::program_named("ipmitool");
   if (program.empty()) return {};
-  std::istringstream lines(agent::run_tool({program, "lan", "print"}, std::chrono::seconds(20)).out);
-  constexpr std::string_view kLabel = "IPAddress:";
-  for (std::string line; std::getline(lines, line);) {
-    std::erase(line, ' ');
-    if (line.starts_with(kLabel) && !line.ends_with(":0.0.0.0") &&
-        ccm::family_of(line.substr(kLabel.size())) == AF_INET)
-      return line.substr(kLabel.size());
-  }
-  return {};
+  return agent::bmc_address_in(agent::run_tool({program, "lan", "print"}, std::chrono::seconds(20)).out);
 }
 
 NodeSurvey survey_node(const std::string& root) {

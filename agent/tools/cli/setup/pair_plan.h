@@ -47,6 +47,7 @@ struct PairPlan {
   std::string partner;
   std::string key_file;
   std::vector<PlannedLink> links;
+  bool uses_verbs = false;  // on the links that have RDMA devices
   std::vector<std::string> mailboxes;
   std::optional<PlannedFence> against_partner;  // both nodes have a fence device, or neither has
   std::optional<PlannedFence> against_node;

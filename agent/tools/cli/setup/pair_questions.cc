@@ -51,7 +51,8 @@ std::expected<void, std::string> take_link(const std::string& given, const PairS
   const FoundInterface* theirs = survey.partner ? interface_with(*survey.partner, *partner) : nullptr;
   if (const FoundInterface* ours = interface_with(survey.own, *own)) {
     link.name = ours->name;
-    link.rdma = !ours->rdma.empty() && (theirs == nullptr || !theirs->rdma.empty());
+    // Linux loads RDMA drivers for ordinary cards too, so a device at both ends need not be a link that works.
+    link.rdma = plan.uses_verbs && !ours->rdma.empty() && (theirs == nullptr || !theirs->rdma.empty());
     link.default_route = ours->default_route;
     link.early_boot = early_boot_on(*ours, link.rdma);
   }
@@ -76,6 +77,7 @@ void ask_link(const FoundInterface& interface, const PairSurvey& survey, Dialog&
 }
 
 void plan_links(const InitOptions& options, const PairSurvey& survey, Dialog& dialog, PairPlan& plan) {
+  plan.uses_verbs = options.fabric == "verbs";
   for (const std::string& given : options.links) {
     if (const auto taken = take_link(given, survey, plan); !taken) dialog.fail("--link: " + taken.error());
   }
@@ -86,6 +88,8 @@ void plan_links(const InitOptions& options, const PairSurvey& survey, Dialog& di
   }
   constexpr std::size_t kMost = 4;
   if (plan.links.empty()) dialog.fail("at least one link is required: --link OWN_ADDRESS=PARTNER_ADDRESS");
+  if (plan.uses_verbs && std::ranges::none_of(plan.links, &PlannedLink::rdma))
+    dialog.fail("--fabric verbs: no link has an RDMA device at both ends; see rdma link");
   if (plan.links.size() > kMost)
     dialog.fail(fmt::format("found {} links; allowed: at most {}", plan.links.size(), kMost));
 }

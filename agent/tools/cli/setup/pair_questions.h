@@ -25,6 +25,7 @@ struct InitOptions {
   bool force = false;
   bool apply = false;
   std::string via;
+  std::string fabric = "iwarp";
 };
 
 struct PairSurvey {

@@ -51,8 +51,12 @@ class QuorumEngine : public EngineContract {
     }
   }
   EngineOutput ground(std::optional<Instant> fed_until) {
-    return step(LeasePreconditions{
-        .watchdog = true, .bound = seconds(3), .fed_until = fed_until, .mailbox = kDigest, .problem = {}});
+    return step(LeasePreconditions{.watchdog = true,
+                                   .tested = true,
+                                   .bound = seconds(3),
+                                   .fed_until = fed_until,
+                                   .mailbox = kDigest,
+                                   .problem = {}});
   }
   PublishedView partners_view(bool leased) {
     PublishedView view;

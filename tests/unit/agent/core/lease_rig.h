@@ -14,7 +14,7 @@ class LeaseRig : public PartnerRig {
 
   LeaseRig() {
     theirs_.mailbox = kQuorum ? quorum_digest("cluster") : 1;
-    basis_.update(now_, {true, seconds(2), now_ + seconds(60), theirs_.mailbox});
+    basis_.update(now_, {true, true, seconds(2), now_ + seconds(60), theirs_.mailbox});
     verdict(Verdict::alive);
   }
 

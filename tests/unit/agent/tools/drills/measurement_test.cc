@@ -20,6 +20,18 @@ Json record(double ms, const char* kind, const char* pool, Json fields, const ch
           {"text", kind},       {"fields", std::move(fields)}};
 }
 
+TEST_F(APairForDrills, ACleanShutdownIsNoPowerCut) {
+  Seen seen{.fault_ns = kFaultNs, .here = Json::array(), .there = Json::array(), .partner = {}, .tries = {}};
+  const auto shut_down = [&](const char* fault) {
+    return measure(*fault_named(fault), configured(), seen).at("figures").value("shut_down", false);
+  };
+  seen.here = Json::array({record(3000, "verdict", "", {{"verdict", "unreachable"}})});
+  EXPECT_FALSE(shut_down("power-off"));
+  seen.here.push_back(record(100, "verdict", "", {{"verdict", "leaving"}}));
+  EXPECT_TRUE(shut_down("power-off"));
+  EXPECT_FALSE(shut_down("reboot"));
+}
+
 TEST_F(APairForDrills, IsMeasuredFromTheFaultToThePoolsReturn) {
   Seen seen{.fault_ns = kFaultNs,
             .protected_ns = kFaultNs + 9000 * kMs,
