@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "agent/base/os/secrets.h"
@@ -22,7 +23,15 @@ bool has_passwords(const nlohmann::json& value) {
 }
 
 void check_secret(const std::string& path, std::vector<Exposure>& found) {
-  if (struct stat info{}; ::stat(path.c_str(), &info) == 0 && (info.st_mode & S_IROTH) != 0)
+  const auto others_may = [](const std::filesystem::path& file, mode_t right) {
+    struct stat info{};
+    return ::stat(file.c_str(), &info) == 0 && (info.st_mode & right) != 0;
+  };
+  std::error_code ignored;
+  std::filesystem::path place = std::filesystem::canonical(path, ignored);
+  bool readable = others_may(place, S_IROTH);
+  while (readable && place.has_relative_path()) readable = others_may(place = place.parent_path(), S_IXOTH);
+  if (readable)
     found.push_back({"every account can read the passwords in " + path, "run: chmod o-r " + shell_quoted(path)});
 }
 
@@ -37,12 +46,15 @@ std::vector<std::string> password_files(const AgentConfig& config) {
   return files;
 }
 
+bool text_has_passwords(const std::string& configuration) {
+  return has_passwords(nlohmann::json::parse(configuration, nullptr, false, true));
+}
+
 std::vector<Exposure> exposures_of(const AgentConfig& config) {
   std::vector<Exposure> found;
   // `config` may be about to replace the file, with a stricter mode.
   for (const std::string& file : {config.source.file(), config.source.file() + "~"}) {
-    const std::string text = read_file(file, ccm::kMaxConfigBytes).value_or("");
-    if (has_passwords(nlohmann::json::parse(text, nullptr, false, true))) check_secret(file, found);
+    if (text_has_passwords(read_file(file, ccm::kMaxConfigBytes).value_or(""))) check_secret(file, found);
   }
   for (const std::string& path : password_files(config)) check_secret(path, found);
   return found;

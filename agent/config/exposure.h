@@ -14,6 +14,7 @@ struct Exposure {
 };
 
 std::vector<std::string> password_files(const AgentConfig& config);
+bool text_has_passwords(const std::string& configuration);
 // Reads the modes of this node's files.
 std::vector<Exposure> exposures_of(const AgentConfig& config);
 

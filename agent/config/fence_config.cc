@@ -3,9 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 #include <iterator>
 
-#include "agent/base/os/text.h"
 #include "agent/types/config_words.h"
 #include "ccm/base/join.h"
 
@@ -38,12 +38,14 @@ void check_levels(ConfigObject& fencing, const std::vector<FenceDeviceConfig>& d
 
 // A fence agent sleeps for these options only when it switches, so no query shows that they outlast the timeout.
 Duration wait_in(ConfigObject& object, const FenceDeviceConfig& device, const std::string& option) {
-  constexpr unsigned kLongestWaitS = 600;
+  constexpr double kLongestWaitS = 600;
   const std::optional<std::string> given = fence_option(device, option);
   if (!given || device.kind != FenceKind::agent) return {};
-  const auto seconds = parse_number<unsigned>(*given);
-  if (seconds && *seconds <= kLongestWaitS) return std::chrono::seconds(*seconds);
-  object.problems().add(object.path("options") + "." + option, in_quotes(*given), "whole seconds, from 0 to 600");
+  double seconds = -1;
+  const auto [end, error] = std::from_chars(given->data(), given->data() + given->size(), seconds);
+  if (end == given->data() + given->size() && seconds >= 0 && seconds <= kLongestWaitS)
+    return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+  object.problems().add(object.path("options") + "." + option, in_quotes(*given), "seconds, from 0 to 600");
   return {};
 }
 

@@ -235,11 +235,10 @@ class Comparison {
     const Duration gap = std::chrono::abs(one.front().delay - other.front().delay);
     if (gap == Duration{} || gap >= std::chrono::seconds(2)) return;
     found_.remarks.push_back(other_->source.remark(
-        "fencing.devices",
-        fmt::format(
-            "delay_ms differs by only {:g} from that in {}, so a split may power off both nodes; remove delay_ms "
-            "from both files to use the automatic tie-break",
-            ms_of(gap), one_->source.place("fencing.devices"))));
+        "fencing.devices", fmt::format("delay_ms differs by only {:g} from that in {}, so a split may power off both "
+                                       "nodes; remove delay_ms, or the option delay, "
+                                       "from both files to use the automatic tie-break",
+                                       ms_of(gap), one_->source.place("fencing.devices"))));
   }
 
   const AgentConfig* one_;

@@ -4,6 +4,7 @@ usage: misread_test.py BUILD_FOLDER"""
 
 import json
 import re
+import shutil
 import sys
 import unittest
 from pathlib import Path
@@ -91,13 +92,27 @@ class Misread(recipes_test.WithAgents):
 
     def test_a_password_that_everyone_can_read_is_refused(self):
         secret = self.secret_file(b"secret\n")
+        secret.chmod(0o644)
+        self.said(FILES, 0, f"ip=127.0.0.12 password_file={secret}")  # its folder is private
+        Path(self.files.folder).chmod(0o755)
+        self.assertIn("chmod o-r", self.said(FILES, EX_CONFIG, f"ip=127.0.0.12 password_file={secret}"))
+        secret.chmod(0o600)
         for path, password in ((secret, f"password_file={secret}"), (self.file, "password=p")):
             self.said(FILES, 0, f"ip=127.0.0.12 {password}")
             path.chmod(0o644)
             done = self.files.run("check", self.file)
             self.assertEqual(done.returncode, EX_CONFIG)
             self.assertIn(f"chmod o-r {path}", done.stderr)
-            path.chmod(0o600)
+            secret.chmod(0o600)
+        self.said(FILES, 0)
+        self.assertEqual(self.files.run("check", self.file).returncode, 0, "the copy of the old file is private")
+
+    @unittest.skipUnless(shutil.which("testparm"), "needs Samba")
+    def test_a_misspelled_samba_setting_is_refused(self):
+        include = self.files.write("include", "[global]\nhosts alow = 10.1.0.7\n")
+        self.said(SMB, 0)
+        self.file.write_text(self.file.read_text().replace('"shares":', f'"include": "{include}", "shares":'))
+        self.assertIn('no setting "hosts alow"', self.files.run("check", self.file).stderr)
 
     def test_an_open_target_is_named_unless_that_was_asked_for(self):
         warning = "can read and write its disks"
@@ -123,7 +138,7 @@ class Misread(recipes_test.WithAgents):
         agent.chmod(0o755)
         self.said(FILES, 0)
         text = self.file.read_text().replace('"type": "ipmi",', f'"agent": "{agent}",')
-        for delay, code, said in (("20", 0, "a fence first waits 20"), ("soon", 1, "whole seconds")):
+        for delay, code, said in (("20", 0, "a fence first waits 20"), ("soon", 1, "from 0 to 600")):
             self.file.write_text(text.replace('"password": "p"', f'"delay": "{delay}"'))
             done = self.files.run("--config", self.file, "fence", "test")
             self.assertEqual((done.returncode, said in done.stdout + done.stderr), (code, True), done)

@@ -115,6 +115,11 @@ class LocalPair:
     def status(self, node):
         return json.loads(self.hapair(node, "status", "--json").stdout or "{}")
 
+    def findings(self, node):
+        """The codes of its health."""
+        health = json.loads(self.hapair(node, "health", "--json").stdout or "{}")
+        return {finding["code"] for finding in health.get("findings", [])}
+
     def pool(self, node):
         return self.status(node).get("pools", [{}])[0]
 

@@ -207,7 +207,8 @@ class Mailbox(Local):
         for number in (signal.SIGSTOP, signal.SIGCONT):
             os.kill(disk_process, number)
             for node in NODES:
-                self.wait_text(node, "beta cannot take over: too few of its mailbox disks", number == signal.SIGSTOP)
+                self.pair.wait(f"{node} follows beta's disk", lambda: (
+                    "too-few-mailbox-disks" in self.pair.findings(node)) == (number == signal.SIGSTOP))
 
     def test_no_restart_is_advised_for_a_pool_in_another_pools_slot(self):
         first = {"name": "first", "home": "alpha", "resources": [scripted("two")]}

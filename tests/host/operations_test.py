@@ -322,9 +322,9 @@ class Health(Local):
         self.set_resources("beta", scripted("one"), scripted("two"))
         self.expect("warning", "configuration")
         self.run_on("beta", "reload")
-        self.assertIn("configured differently", self.run_on("beta", "health", 1))
+        self.assertIn("pool-differs", self.pair.findings("beta"))
         self.pair.config("beta").write_text("{")
-        self.pair.wait("alpha warns", lambda: "would not rejoin" in self.pair.hapair("alpha", "health").stdout)
+        self.pair.wait("alpha warns", lambda: "file-invalid" in self.pair.findings("alpha"))
         self.pair.config("beta").write_text(original)
         self.run_on("beta", "reload")
         self.expect("ok")
@@ -333,12 +333,11 @@ class Health(Local):
         self.expect("warning", "links")
         (self.pair.folder / "fence.broken").touch()
         self.pair.hapair("beta", "fence", "test")
-        self.pair.wait("alpha warns", lambda: "beta cannot take over" in self.pair.hapair("alpha", "health").stdout)
+        self.pair.wait("alpha warns", lambda: "cannot-fence" in self.pair.findings("alpha"))
 
         self.pair.stop("beta", "hapaird")
         self.assertIn("HEALTH UNKNOWN", self.run_on("beta", "health", 3))
-        self.pair.wait("alpha misses beta",
-                       lambda: "its hapaird does not respond" in self.pair.hapair("alpha", "health").stdout)
+        self.pair.wait("alpha misses beta", lambda: "partner-hapaird-hung" in self.pair.findings("alpha"))
 
 
 if __name__ == "__main__":

@@ -156,7 +156,7 @@ class RunningPair(unittest.TestCase):
         for node in NUMBERS:
             self.start_with_leases(node)
         for node in NUMBERS:
-            self.wait_health(node, "so it may not be shared")
+            self.pair.wait(f"{node} reports it", lambda: "mailbox-not-shared" in self.pair.findings(node))
             done = self.pair.hapair(node, "mailbox", "check")
             self.assertEqual(done.returncode, 1)
             self.assertIn("so the disk is not shared", done.stderr)

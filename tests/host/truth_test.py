@@ -57,7 +57,7 @@ class Truth(HealthPair):
             self.pair.pause(0.8)
             return seen[-5:] == [seen[-1]] * 5 and all(
                 pool["state"] != "moving" for pool in health["pools"]) and not any(
-                    "still checking" in finding["text"]
+                    finding["code"] == "unchecked"
                     for finding in health["findings"]) and not any(pool["giveback_due_ns"]
                                                                    for pool in self.status(node)["pools"])
         self.wait(f"the health of {node} settles", steady)

@@ -79,6 +79,8 @@ def test_stranger(pair):
     alpha, beta = pair.nodes
     beta.must("seq -s ' ' 20 35 >/etc/hapair/own-guid; hapair reload")
     pair.wait("alpha notices", lambda: "another system GUID" in device_of(alpha).get("problem", ""))
+    change_options(pair, alpha, lambda options: options.update(privlvl="administrator"))
+    expect(device_of(alpha)["health"] == "misconfigured", "another option does not make it another BMC")
     survive_a_hang_without_switching(pair, beta, alpha)
     beta.must("rm /etc/hapair/own-guid")
     pair.wait("beta reloads", lambda: beta.run("hapair reload")[0] == 0)

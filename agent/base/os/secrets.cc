@@ -45,8 +45,9 @@ bool names_secret(std::string_view name) {
 
 bool names_password(std::string_view name) {
   const std::string key = in_lower_case(std::string(name));
-  return std::ranges::any_of(std::array{"password", "passwd", "secret", "token", "community", "_kg", "-kg"},
-                             [&key](const char* word) { return key.ends_with(word); });
+  return std::ranges::any_of(
+      std::array{"password", "passwd", "secret", "token", "community", "_kg", "-kg", "secret_key", "api_key", "apikey"},
+      [&key](const char* word) { return key.ends_with(word); });
 }
 
 bool holds_secret(std::string_view value) {

@@ -41,8 +41,11 @@ std::string guid_in(std::string_view output) {
 void BmcCheck::configure() {
   queries_ = std::vector<Query>(monitor_.size());
   own_guid_query_.due = {};
-  for (std::size_t i = 0; i < monitor_.size(); ++i)
-    monitor_.device(i).state().set_target(store_.target_of(monitor_.device(i).config()));
+  for (std::size_t i = 0; i < monitor_.size(); ++i) {
+    const DeviceTarget stored = store_.target_of(monitor_.device(i).config());
+    monitor_.device(i).state().set_target(stored);
+    queries_[i].done = stored != DeviceTarget::unknown;
+  }
 }
 
 void BmcCheck::hurry() {
@@ -70,8 +73,11 @@ void BmcCheck::read_own_bmc(Instant now) {
   own_guid_query_.running =
       runner_.run(own_bmc_call(program, {"raw", "0x06", "0x37"}), [this, now](const ProcessResult& result) {
         const auto ended = std::move(own_guid_query_.running);
-        if (result.succeeded()) own_guid_ = guid_in(result.out);
-        if (!result.succeeded()) own_guid_query_.due = now + kCompareInterval;
+        if (!result.succeeded()) {
+          own_guid_query_.due = now + kCompareInterval;
+        } else if (const std::string guid = guid_in(result.out); std::exchange(own_guid_, guid) != guid) {
+          for (Query& query : queries_) query.due = {};
+        }
       });
   own_address_query_.running =
       runner_.run(own_bmc_call(program, {"lan", "print"}), [this](const ProcessResult& result) {
@@ -91,7 +97,6 @@ void BmcCheck::read_own_bmc(Instant now) {
 void BmcCheck::poll(Instant now, const std::string& partner_guid) {
   read_own_bmc(now);
   partner_alive_ = !partner_guid.empty();
-  if (own_guid_query_.running) return;
   const bool is_new = partner_alive_ && std::exchange(partner_guid_, partner_guid) != partner_guid;
   for (std::size_t i = 0; i < queries_.size(); ++i) {
     FenceDevice& device = monitor_.device(i);

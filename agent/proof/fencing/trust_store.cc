@@ -8,13 +8,13 @@
 #include <cstring>
 #include <utility>
 
+#include "agent/config/fence_type.h"
 #include "ccm/base/crc32c.h"
 
 namespace hapair::agent {
 namespace {
 
 constexpr const char* kTrustFile = "fence-trust";
-constexpr std::string_view kTargetEntry = "target\n";
 constexpr std::size_t kMaxTrustEntries = 64;
 constexpr std::size_t kMaxTrustBytes = 4096;
 
@@ -28,6 +28,12 @@ static_assert(sizeof(TrustHeader) == 16 && std::endian::native == std::endian::l
 template <class T>
 void append_raw(std::vector<std::byte>& bytes, const T& value) {
   for (const std::byte byte : std::as_bytes(std::span(&value, 1))) bytes.push_back(byte);
+}
+
+// A new password does not make it another BMC.
+ccm::Digest target_identity(const FenceDeviceConfig& device) {
+  const std::string text = "target\n" + type_of(device).target(device);
+  return ccm::digest_of(std::as_bytes(std::span(text)));
 }
 
 }  // namespace
@@ -80,8 +86,8 @@ std::uint16_t stored_time(Duration time) {
   return static_cast<std::uint16_t>(std::max<std::int64_t>((time + kStoredOffUnit - Duration(1)) / kStoredOffUnit, 1));
 }
 
-ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device, std::string_view kind) const {
-  std::string text = fmt::format("{}{}\n{}\n", kind, partner_.view(), device.program);
+ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device) const {
+  std::string text = fmt::format("{}\n{}\n", partner_.view(), device.program);
   for (const auto& [name, value] : device.options) text += fmt::format("{}={}\n", name, value);
   return ccm::digest_of(std::as_bytes(std::span(text)));
 }
@@ -92,11 +98,11 @@ TrustEntry TrustStore::get(const ccm::Digest& identity) const {
 }
 
 DeviceTarget TrustStore::target_of(const FenceDeviceConfig& device) const {
-  return std::min(static_cast<DeviceTarget>(get(identity_of(device, kTargetEntry)).shared), DeviceTarget::stranger);
+  return std::min(static_cast<DeviceTarget>(get(target_identity(device)).shared), DeviceTarget::stranger);
 }
 
 void TrustStore::set_target(const FenceDeviceConfig& device, DeviceTarget target) {
-  put({.device = identity_of(device, kTargetEntry), .shared = std::to_underlying(target)});
+  put({.device = target_identity(device), .shared = std::to_underlying(target)});
 }
 
 void TrustStore::set(const FenceDeviceConfig& device, const DeviceState& state) {

@@ -59,7 +59,7 @@ class TrustStore {
   void set_target(const FenceDeviceConfig& device, DeviceTarget target);
 
  private:
-  [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device, std::string_view kind = "") const;
+  [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device) const;
 
   NodeName partner_;
   OnProblem on_problem_;

@@ -41,7 +41,7 @@ std::vector<std::string> bypassed_shares(const std::vector<SmbShare>& shares) {
         continue;
       sentences.push_back(fmt::format(
           "the share {0} gives some users less than they get through {1}, which has its folder; give those users the "
-          "same rights in {0}, or share folders side by side",
+          "same rights in {0}, or share folders side by side. Groups are not looked up",
           share.name, above.name));
     }
   }

@@ -69,6 +69,12 @@ void check_included_settings(const ResourceConfig& resource, const files::SmbSer
        include ? files::refused_settings(server, resource.parameter("directory"), include->text)
                : files::split_trimmed(read_file(saved, kLargestBytes).value_or(""), "\n"))
     review.problem("include", sentence);
+  // Samba would ignore a misspelled restriction.
+  constexpr std::string_view kUnknown = "Unknown parameter encountered: ";
+  for (const std::string& line : files::split_trimmed(include ? include->parsed : "", "\n")) {
+    if (line.starts_with(kUnknown))
+      review.problem("include", "Samba has no setting " + line.substr(kUnknown.size()) + "; correct or remove it");
+  }
   for (const std::string& sentence : include ? include->distrusted : std::vector<std::string>())
     review.problem("include", sentence);
 }

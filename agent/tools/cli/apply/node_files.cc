@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
+#include "agent/config/exposure.h"
 #include "ccm/base/lock_file.h"
 #include "ccm/base/replace_file.h"
 #include "ccm/config/accepted_config.h"
@@ -77,7 +78,8 @@ std::expected<void, std::string> install_file(const std::string& path, const std
     if (!previous) return std::unexpected(previous.error());
     if (*previous == content) return {};
     mode &= old.st_mode;
-    if (auto kept = replace_file(path + "~", *previous, Durability::on_disk, mode); !kept) return kept;
+    const unsigned copy_mode = agent::text_has_passwords(*previous) ? mode & 0770U : mode;
+    if (auto kept = replace_file(path + "~", *previous, Durability::on_disk, copy_mode); !kept) return kept;
   }
   if (auto written = replace_file(path, content, Durability::on_disk, mode); !written) return written;
   if (existed && ::chown(path.c_str(), old.st_uid, old.st_gid) != 0) return std::unexpected(errno_text(path));

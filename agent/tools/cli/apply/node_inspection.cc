@@ -140,8 +140,9 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
     if (delivery.secrets.contains(file)) plan.needs_secrets.push_back(file);
   }
   const agent::Repairs repairs = delivery.repair ? agent::Repairs::requested : agent::Repairs::by_option;
-  NodeCheck checked = check_node(
-      next, {.expected_files = plan.needs_secrets, .repairs = repairs, .replaces_server = delivery.replaces_server});
+  NodeCheck checked = check_node(next, {.expected_files = plan.needs_secrets,
+                                        .repairs = repairs,
+                                        .pair_existed = delivery.replaces_server || delivery.restores});
   const auto previous = previous_config(common, plan);
   plan_shared_disks(checked.shared_disks, next, previous, plan);
   if (previous) {

@@ -74,11 +74,12 @@ struct Delivery {
   bool resumes = false;                 // an interrupted restore may have started the daemons
   std::size_t mailbox = 0;              // a position in ccm.mailbox_disks
   bool repair = false;                  // see ApplyOptions
+  bool restores = false;                // the pair comes from a backup
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
                                                 restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes,
-                                                mailbox, repair)
+                                                mailbox, repair, restores)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 

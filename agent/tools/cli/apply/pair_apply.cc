@@ -104,6 +104,7 @@ class PairApply {
       // Runs on both nodes at once wait for each other's lock, so one of them gives up first.
       delivery.lock_wait_s = nodes_[kOwnNode].name() < nodes_[kPartnerNode].name() ? 30 : 10;
       delivery.replaces_server = request_.replaces_server;
+      delivery.restores = request_.restores;
       delivery.repair = options_.repair;
       for (const std::string& path :
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {

@@ -35,6 +35,7 @@ struct ApplyRequest {
   std::vector<std::string> notes{};  // shown with the plan
   std::string removed_pool{};        // named by the operator
   bool replaces_server = false;
+  bool restores = false;
   std::string repeat_with = "repeat the command";
   std::string error_if_unchanged{};  // set if it is a mistake that both nodes have this file already
   bool only_removes = false;

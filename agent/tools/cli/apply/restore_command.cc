@@ -93,6 +93,7 @@ class Restore {
     if (!pair) return complain(common_, pair.error());
     ApplyRequest request{backup_.configuration, common_.json ? notes_ : std::vector<std::string>()};
     request.partner_file = configuration_attributes(delivery_for(nodes_[1]));
+    request.restores = true;
     request.repeat_with = "repeat the command, or edit " + common_.config + " and run: hapair apply";
     return apply_request(common_, *pair, request, options);
   }

@@ -13,6 +13,7 @@
 #include <memory>
 
 #include "agent/base/os/secrets.h"
+#include "agent/config/exposure.h"
 #include "agent/config/fence_programs.h"
 #include "agent/config/pair_comparison.h"
 #include "agent/config/takeover_timeline.h"
@@ -72,6 +73,8 @@ std::expected<void, std::string> write_file(const PlannedFile& file) {
       ::write(fd.get(), file.content.data(), file.content.size()) == static_cast<ssize_t>(file.content.size()) &&
       ::fsync(fd.get()) == 0;
   const std::string failure = written ? "" : errno_text(fresh + " cannot be written");
+  if (written && agent::text_has_passwords(read_file(file.path, ccm::kMaxConfigBytes).value_or("")))
+    ::chmod(file.path.c_str(), old.st_mode & 0770U);
   if (written && (::rename(file.path.c_str(), (file.path + "~").c_str()) == 0 || errno == ENOENT) &&
       ::rename(fresh.c_str(), file.path.c_str()) == 0)
     return {};
@@ -162,6 +165,8 @@ CheckFindings check_files(const std::string& one, const std::string& other) {
     const agent::ToolReports reports = agent::ask_tools(agent::usages_in(first->pools));
     found = agent::check_rules(*first, {.depth = ReviewDepth::planned, .members = reports.members, .caches = reports})
                 .found;
+    for (const agent::Exposure& each : agent::exposures_of(*first))
+      found.problems.push_back(each.text + "; " + each.remedy);
   }
   for (const auto* config : {&first, &second}) {
     if (!*config) std::ranges::copy(config->error().lines(), std::back_inserter(found.problems));

@@ -146,7 +146,7 @@ NodeCheck check_node(const agent::AgentConfig& config, const NodeCheckOptions& o
   for (const agent::Exposure& each : agent::exposures_of(config))
     problems.push_back(config.source.file() + ": " + each.text + "; " + each.remedy);
   // Only a pair of an earlier release may have pools without a list of clients.
-  if (!options.replaces_server && !has_state_file(config)) {
+  if (!options.pair_existed && !has_state_file(config)) {
     for (const std::string& refusal : agent::access_change({}, config.pools).refusals)
       problems.push_back(config.source.file() + ": " + refusal);
   }

@@ -21,7 +21,7 @@ struct NodeCheckOptions {
   std::vector<std::string> expected_files{};  // password files that are about to be installed
   bool only_problems = false;                 // leaves out the slow checks that can only warn
   agent::Repairs repairs = agent::Repairs::by_prepare;
-  bool replaces_server = false;
+  bool pair_existed = false;  // although this node may be new
 };
 // False on a node where hapaird has never run.
 bool has_state_file(const agent::AgentConfig& config);
