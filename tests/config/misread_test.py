@@ -87,7 +87,7 @@ class Misread(recipes_test.WithAgents):
                 ("(user=bob)", "(ro,writer=bob)", True), ("(ro,user=bob)", "(ro,user=alice,writer=bob)", True)):
             with self.subTest(above=above, below=below):
                 said = self.said(f"{SMB},share=all:teams{above},share=hr:teams/hr{below}", 0 if accepted else EX_CONFIG)
-                self.assertEqual("hr gives some users less" not in " ".join(said.split()), accepted)
+                self.assertEqual("hr gives some users less" in " ".join(said.split()), not accepted)
         self.said(f"{SMB},share=all:teams,share=hr:teams-hr(user=alice),share=view:teams(ro)", 0)
 
     def test_a_password_that_everyone_can_read_is_refused(self):

@@ -164,6 +164,10 @@ class Shares(WithoutDaemons):
     def test_a_pool_without_a_list_of_clients_stays_but_gets_nothing_new(self):
         self.set_up("name=luns,home=alpha,lvm=vg/data,ip=10.88.1.100/24,service=iscsi,clients=*")
         self.install(self.text("alpha").replace('"initiators": "*",', ""))
+        self.change("apply", status=78)
+        for node in NUMBERS:  # the pair has run before
+            self.pair.shell(node, "mkdir -p /var/lib/hapair; touch /var/lib/hapair/state")
+            self.addCleanup(self.pair.shell, node, "rm /var/lib/hapair/state")
         self.change("apply", status=0)
         self.assertIn("first name the clients in initiators",
                       self.change("share", "add", "luns", "lun=/dev/vg/more", status=78).stderr)

@@ -3,9 +3,9 @@
 
 #include <optional>
 
+#include "agent/core/fencing/pool_wait.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/model.h"
-#include "agent/core/model/pool_wait.h"
 #include "agent/core/model/transitions.h"
 #include "agent/core/model/wakeup.h"
 #include "agent/core/pool/pool_machine.h"

@@ -39,7 +39,7 @@ int main(int argc, char** argv) {
                    {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "metrics"});
   line.set_heading("Move and hold pools",
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby", "pair"});
-  line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "report", "drill"});
+  line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "watchdog", "report", "drill"});
   line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "join", "backup",
                                          "restore", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
