@@ -17,13 +17,13 @@ DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off take
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-scans held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme", "volumes": "volumes"}
 CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load", "fencing": "fencing"}
-CHAOS_SEEDS = {"": (11, 12, 13), "linux-image-6.12-amd64": (14, 15, 16)}  # by kernel
+CHAOS_SEEDS = {"12": (11,), "13": (12, 13, 14, 15, 16)}  # by Debian release
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
 
 def vm(name: str, description: str, *suites: str, tier: Tier = Tier.FULL, after: str = "build",
-       kernel: str = "") -> Stage:
-    environment = ["env", f"HAPAIR_VM_KERNEL={kernel}"] if kernel else []
+       debian: str = "") -> Stage:
+    environment = ["env", f"HAPAIR_VM_DEBIAN={debian}"] if debian else []
     return Stage(name, tier, f"VMs: {description}",
                  [[*environment, "tests/vm/run", *suite.split()] for suite in suites], after=after,
                  packages=("tests", "vm"), root=True)
@@ -59,11 +59,12 @@ def full_vm_stages() -> list[Stage]:
         Stage("vm-driver", Tier.FULL, "VMs: the example of a system test",
               [["/usr/bin/python3", "-B", "tests/system/power_off_test.py", "build/dev", "--vms"]],
               packages=("tests", "vm"), root=True),
-        vm("vm-guide", "the commands of the guide", "guide"),
+        *(vm(f"vm-guide-{part}", "the commands of the guide, up to an accepted pair", f"guide --part {part}")
+          for part in ("reserved-disks", "mailbox-disk", "drbd-witness", "pages")),
         vm("vm-conversion", "a single NFS server becomes a pair", "conversion"),
         *in_parts("vm-wrong-storage", "the check of a pool's storage", "wrong-storage", "--case",
                   {"disks": "wrong changed", "servers": "join restore"}),
-        vm("vm-linux-6.12", "the recipes on Linux 6.12", "recipes", kernel="linux-image-6.12-amd64"),
+        vm("vm-debian-12", "the recipes on Debian 12", "recipes", debian="12"),
         vm("vm-upgrade-agents", "every recipe that 0.5.0 has started", "recipes --release 4e75b9d8"),
         vm("vm-upgrade-leases", "an upgrade from 0.5.0 under leases", "stacks --leased-release=4e75b9d8"),
         *(vm(f"vm-upgrade-{setup}", "an upgrade from 0.5.0 with mains losses", f"upgrade {setup} --release 4e75b9d8")
@@ -86,8 +87,8 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-year", "an administrator's jobs, from the first drill to a restore", "year --preset packages"),
         vm("vm-chaos-checks", "each check of the chaos runs finds a seeded fault", "chaos --prove"),
         vm("vm-chaos-regressions", "rounds that have found faults", replay("regressions"), replay("held-writes")),
-        *(vm(f"vm-chaos-{seed}", "random faults and commands", f"chaos --seed {seed} --time 45m", kernel=kernel)
-          for kernel, seeds in CHAOS_SEEDS.items() for seed in seeds),
+        *(vm(f"vm-chaos-{seed}", "random faults and commands", f"chaos --seed {seed} --time 45m", debian=debian)
+          for debian, seeds in CHAOS_SEEDS.items() for seed in seeds),
         vm("vm-soft-roce", "the whole fabric and port contracts over soft-RoCE", "contract rxe"),
         vm("vm-verbs", "a pair over soft-RoCE under each fault", "verbs"),
         vm("vm-adapters", "the contracts on devices that imitate real adapters", "adapters"),

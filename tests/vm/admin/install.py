@@ -11,7 +11,8 @@ from driver import MachineError, expect, show, wait
 from vm.labs import stack_lab
 from vm.labs.debian import Root
 from vm.labs.debian_machine import add_lab, make_initramfs
-from vm.labs.kernel import ROOT, Kernel, output, quietly
+from vm.labs.kernel import ROOT, Kernel, quietly
+from vm.labs.release import CHROOT, build_packages, dependencies_of, run_in_chroot
 
 # The machines have no network, so the root also gets what the packages depend on, and nothing more.
 BASE = ("systemd systemd-sysv udev dbus initramfs-tools busybox zstd openssh-server nfs-kernel-server xfsprogs "
@@ -51,11 +52,6 @@ def manual_step(words):
     return commands
 
 
-def dependencies_of(packages):
-    fields = ",".join(output("dpkg-deb", "--field", package, "Depends") for package in packages)
-    return sorted({name for part in fields.split(",") if "hapair" not in (name := part.split()[0])})
-
-
 def as_next_build(package, folder, build):
     """The same package with a higher version and another build ID, which takes no second compilation."""
     with tempfile.TemporaryDirectory() as unpacked:
@@ -70,17 +66,20 @@ def as_next_build(package, folder, build):
         quietly("dpkg-deb", "-Znone", "--build", unpacked, str(folder / package.name))
 
 
-def check_development_package(packages, folder):
+def check_development_package(packages):
+    place = "/tmp/development"
+    folder = CHROOT / place.lstrip("/")
+    shutil.rmtree(folder, ignore_errors=True)
     for package in packages:
         if package.name.startswith("libhapair"):
             quietly("dpkg-deb", "--extract", str(package), str(folder))
     (folder / "user.c").write_text(C_PROGRAM)
     (folder / "CMakeLists.txt").write_text(CMAKE_PROJECT)
-    libraries = next(folder.glob("usr/lib/*/pkgconfig")).parent
-    quietly("sh", "-ec", f"""export PKG_CONFIG_PATH={libraries}/pkgconfig PKG_CONFIG_SYSROOT_DIR={folder}
+    libraries = "/" / next(folder.glob("usr/lib/*/pkgconfig")).parent.relative_to(CHROOT)
+    run_in_chroot(f"""cd {place}; export PKG_CONFIG_PATH={libraries}/pkgconfig PKG_CONFIG_SYSROOT_DIR={place}
         cc -std=c11 -Wall -Werror user.c $(pkg-config --cflags --libs hapair-ports) -o user
         LD_LIBRARY_PATH={libraries} ./user
-        cmake -B build -DCMAKE_PREFIX_PATH={folder}/usr; cmake --build build; build/user""", cwd=folder)
+        cmake -B build -DCMAKE_PREFIX_PATH={place}/usr; cmake --build build; build/user""")
     show("a C program builds against the -dev package with pkg-config and with CMake, and runs")
 
 
@@ -114,7 +113,7 @@ class Story:
             wait(f"the client writes to {pool}", lambda: int(self.last_result(pool)[1]) > before + 3)
 
     def prepare(self, packages):
-        changelog = Path(ROOT, "build/packages/source/debian/changelog").read_text()
+        changelog = (CHROOT / "src/build/packages/source/debian/changelog").read_text()
         self.build = re.search(r"Build (\w+)\.", changelog)[1]
         (self.folder / "next").mkdir()
         for package in packages:
@@ -276,9 +275,8 @@ class Story:
 
 
 def scenario(lab):
-    quietly(f"{ROOT}/deploy/package")
-    packages = [path for path in Path(ROOT, "build/packages").glob("*.deb") if "dbgsym" not in path.name]
-    check_development_package(packages, Path(lab.folder, "development"))
+    packages = build_packages()
+    check_development_package(packages)
     story = Story(lab)
     story.prepare(packages)
     try:

@@ -1,7 +1,6 @@
 """Random faults and commands on a whole pair, under stock clients."""
 
 import argparse
-import os
 import re
 import time
 from pathlib import Path
@@ -34,8 +33,7 @@ def add_arguments(parser):
 def schedule_of(given):
     if given.seed is None:
         return chaos_schedule.parse(chaos_proofs.SCHEDULE if given.prove else given.replay.read_text())
-    # Debian 12's ZFS does not build for later kernels.
-    return chaos_schedule.draw(given.seed, zfs="HAPAIR_VM_KERNEL" not in os.environ)
+    return chaos_schedule.draw(given.seed)
 
 
 def play(chaos, rounds, time_s, played):

@@ -133,7 +133,7 @@ def draw_rounds(schedule, dice):
             yield Round(steps, round(dice.uniform(0, 6), 1) * (len(steps) - 1))
 
 
-def draw(seed, zfs=True):
+def draw(seed):
     """Consecutive seeds have different protections. The first pool is on the array, and one pool has NFS locks."""
     dice = random.Random(seed)
     schedule = Schedule(PROTECTIONS[seed % len(PROTECTIONS)])
@@ -144,7 +144,7 @@ def draw(seed, zfs=True):
         storage = dice.choice([each for each in STORAGE if drbd or "drbd" not in each])
         if service == "iscsi" and dice.random() < 0.5:
             storage = ("lvm",)
-        schedule.add_pool(name, home, service, *(layer if zfs or layer != "zfs" else "lvm" for layer in storage))
+        schedule.add_pool(name, home, service, *storage)
     schedule.rounds = draw_rounds(schedule, dice)
     return schedule
 

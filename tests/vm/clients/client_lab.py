@@ -28,7 +28,7 @@ class StatePool(Pool):
 
 
 class ClientLab(StackLab):
-    more_packages = ("e2fsprogs", "libiscsi-bin", "samba-testsuite", "fio", "qemu-utils", "qemu-block-extra")
+    more_packages = ("libiscsi-bin", "samba-testsuite", "fio", "qemu-utils", "qemu-block-extra")
 
     def make_disks(self, preset, disks, zfs):
         super().make_disks(preset, [*disks, "plain"], zfs)

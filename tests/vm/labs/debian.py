@@ -1,22 +1,20 @@
-"""Debian 12 with systemd as a machine's real root: made once by mmdebstrap and kept packed; each test unpacks it, puts its
+"""Debian with systemd as a machine's real root: made once by mmdebstrap and kept packed; each test unpacks it, puts its
 own in, and makes a disk of it without mounting anything on the host."""
 
 import hashlib
 import os
 import shutil
 import subprocess
+from pathlib import Path
 
-from vm.labs.kernel import cache, quietly
+from vm.labs.image import LIBRARIES, libraries_of
+from vm.labs.release import MIRROR, SUITE, cache, quietly
 
-PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibverbs-providers librdmacm1 libsodium23 libfmt9 libprotobuf32 "
-            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 "
+PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibverbs-providers librdmacm1 "
             "initramfs-tools busybox zstd dracut-core cpio kexec-tools "
             # What a storage node runs besides: a boot is as long as its system is.
             "openssh-server ifupdown cron rsyslog chrony lvm2 nfs-kernel-server tgt").split()
-SUITE = "bookworm"
-# The host's sources may be a snapshot; these are what its Debian is made of anyway.
-MIRROR = "http://deb.debian.org/debian"
-DISK_SIZE = "1200M"
+DISK_SIZE = "1600M"
 
 
 def packed(packages):
@@ -59,6 +57,17 @@ class Root:
     def unlink(self, name):
         if os.path.lexists(self.path(name)):
             os.unlink(self.path(name))
+
+    def add_programs(self, folder):
+        """Copies a tree that was built on the host, and those of the host's libraries that this release lacks."""
+        shutil.copytree(folder, self.folder, dirs_exist_ok=True, symlinks=True)
+        for program in Path(folder).glob("usr/*bin/*"):
+            self.add_libraries_of(program)
+
+    def add_libraries_of(self, program):
+        for library in libraries_of(program):
+            if not os.path.exists(copy := self.path(f"{LIBRARIES}/{os.path.basename(library)}")):
+                shutil.copy(library, copy)
 
     def run(self, *command, environment=None):
         """In the root, with the kernel's modules; what it printed. The mounts end with it."""

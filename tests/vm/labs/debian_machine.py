@@ -44,12 +44,16 @@ WantedBy=basic.target
 ACCEPT_WATCHDOG = """[Unit]
 After=hapaird.service
 ConditionPathExists=/dev/watchdog0
-ConditionPathExists=!/etc/test-watchdog
+ConditionPathExists=!/etc/untested-devices
 [Service]
 ExecStart=/bin/sh -c 'for try in 1 2 3 4 5 6 7 8 9; do \
 hapair watchdog accept --reset-ms $(cat /sys/class/watchdog/watchdog0/timeout)000 && break; sleep $try; done'
 [Install]
 WantedBy=hapaird.service
+"""
+# The same operator has wired the power devices. The labs of the guide test both instead.
+ACCEPT_DEVICES = """[Service]
+ExecStartPre=-/bin/sh -c '[ -e /etc/untested-devices -o -e /var/lib/hapair/fence-trust ] || hapair fence accept'
 """
 
 
@@ -127,8 +131,8 @@ def installed(preset, folder, build=True):
 def make_root(machine, kernel, preset, configuration, key):
     """Debian's root with hapair, the pair's configuration and the lab's shell."""
     root = Root(machine.path("root"), kernel)
-    shutil.copytree(installed(preset, machine.path("installed")), root.folder, dirs_exist_ok=True, symlinks=True)
-    # Report a library that debian.PACKAGES lacks now, not as a timeout after the boot.
+    root.add_programs(installed(preset, machine.path("installed")))
+    # Report a missing library now, not as a timeout after the boot.
     root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
     root.write("/etc/hapair/hapair.json", json.dumps(configuration), 0o600)
     root.write("/etc/hapair/pair.key", key, 0o600)
@@ -148,6 +152,7 @@ def add_lab(root, machine):
     root.write("/etc/modprobe.d/lab.conf", "options virtio_net napi_tx=0\n")
     root.write("/etc/systemd/system/lab-shell.service", SHELL)
     root.write("/etc/systemd/system/lab-watchdog.service", ACCEPT_WATCHDOG)
+    root.write("/etc/systemd/system/hapaird.service.d/lab.conf", ACCEPT_DEVICES)
     root.write("/etc/tmpfiles.d/lab.conf", "f /tmp/partner-power 0644 - - - on\n")
     root.write("/etc/initramfs-tools/modules", "\n".join(DISK_MODULES) + "\n")
     root.write("/etc/initramfs-tools/conf.d/lab", "MODULES=list\nCOMPRESS=zstd\n")

@@ -1,92 +1,61 @@
-"""The kernel that the machines boot: Debian's own, unpacked into a folder and not installed; and soft-iWARP for it, which
-Debian's kernel leaves out, built from Debian's source of it."""
+"""The kernel that the machines boot: Debian's own, unpacked into a folder and not installed; and the modules that Debian
+does not build for it."""
 
-import glob
 import os
-import re
 import shutil
-import subprocess
+from pathlib import Path
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+from vm.labs.release import CHROOT, ROOT, cache, kernel_version, output, quietly, run_in_chroot, unpack
 
-
-def cache():
-    folder = os.environ.get("HAPAIR_VM_CACHE") or os.path.join(ROOT, "build", "vm")
-    os.makedirs(folder, exist_ok=True)
-    return folder
-
-
-def output(*command, **options):
-    return subprocess.run(command, check=True, capture_output=True, text=True, **options).stdout
-
-
-def quietly(*command, **options):
-    """Runs a command; all that it printed is in the error if it fails."""
-    done = subprocess.run(command, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options)
-    if done.returncode != 0:
-        raise RuntimeError(f"{' '.join(command)} failed with {done.returncode}:\n{done.stdout[-3000:]}")
-
-
-def download(package):
-    """The package's file, fetched once."""
-    folder = os.path.join(cache(), "packages")
-    os.makedirs(folder, exist_ok=True)
-    pattern = os.path.join(folder, f"{package}_*.deb")
-    if not glob.glob(pattern):
-        try:
-            quietly("apt-get", "download", "-q", package, cwd=folder)
-        except RuntimeError:
-            quietly("apt-get", "update", "-q")
-            quietly("apt-get", "download", "-q", package, cwd=folder)
-    return glob.glob(pattern)[0]
+__all__ = ["ROOT", "Kernel", "cache", "output", "quietly"]
 
 
 class Kernel:
     def __init__(self):
         """Fetches and unpacks it where it is not there yet."""
-        package = os.environ.get("HAPAIR_VM_KERNEL", "linux-image-amd64")
-        depends = output("apt-cache", "depends", package)
-        if "linux-image-" not in depends.split("\n", 1)[-1]:
-            quietly("apt-get", "update", "-q")
-            depends = output("apt-cache", "depends", package)
-        self.version = re.search(r"Depends: linux-image-(\S+)", depends).group(1)
+        self.version = kernel_version()
         self.folder = os.path.join(cache(), f"kernel-{self.version}")
         self.image = os.path.join(self.folder, "boot", f"vmlinuz-{self.version}")
         self.modules = os.path.join(self.folder, "lib", "modules", self.version)
         if not os.path.exists(os.path.join(self.modules, "modules.dep")):
-            partial = self.folder + ".partial"
+            partial = Path(self.folder + ".partial")
             shutil.rmtree(partial, ignore_errors=True)
-            quietly("dpkg", "-x", download(f"linux-image-{self.version}"), partial)
-            quietly("depmod", "-b", partial, self.version)
-            os.rename(partial, self.folder)
+            unpack(f"linux-image-{self.version}", partial)
+            if not (partial / "lib").exists():
+                (partial / "lib").symlink_to("usr/lib")
+            quietly("depmod", "-b", str(partial), self.version)
+            partial.rename(self.folder)
 
-    def build_siw(self):
-        """Soft-iWARP, out of the tree: its folder of Debian's kernel source, against Debian's headers."""
-        module = os.path.join(self.modules, "extra", "siw.ko")
-        if os.path.exists(module):
+    def add_modules(self, module, package, script):
+        """Unless the kernel has `module`, unpacks the package in the release's chroot, and runs `script` in that folder
+        with the kernel's headers in $headers. Takes every module that it builds."""
+        if any(Path(self.modules).rglob(f"{module}.ko*")):
             return
-        quietly("apt-get", "install", "-y", "-q", "--no-install-recommends", f"linux-headers-{self.version}", "xz-utils", "make",
-                env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"})
-        source = os.path.join(cache(), "siw-source")
+        run_in_chroot("apt-get update -q; apt-get install -qy --no-install-recommends gcc libc6-dev make file xz-utils "
+                      f"linux-headers-{self.version}")
+        source = CHROOT / "tmp" / module
         shutil.rmtree(source, ignore_errors=True)
-        os.makedirs(source)
-        series = ".".join(self.version.split(".")[:2])
-        unpack = (f"dpkg-deb --fsys-tarfile '{download('linux-source-' + series)}' | "
-                  f"tar -xO ./usr/src/linux-source-{series}.tar.xz | xz -dc -T0 | "
-                  f"tar -x -C '{source}' --strip-components=1 --wildcards '*/drivers/infiniband/sw/siw/*'")
-        quietly("bash", "-c", unpack)
-        folder = os.path.join(source, "drivers", "infiniband", "sw", "siw")
-        quietly("make", "-C", f"/usr/src/linux-headers-{self.version}", f"M={folder}", "CONFIG_RDMA_SIW=m", "modules")
-        os.makedirs(os.path.dirname(module), exist_ok=True)
-        shutil.copy(os.path.join(folder, "siw.ko"), module)
+        unpack(package, source)
+        run_in_chroot(f"cd /tmp/{module}; headers=/usr/src/linux-headers-{self.version}; {script}")
+        Path(self.modules, "extra").mkdir(exist_ok=True)
+        for built in source.rglob("*.ko"):
+            shutil.copy(built, Path(self.modules, "extra"))
+        shutil.rmtree(source)
         quietly("depmod", "-b", self.folder, self.version)
 
+    def build_siw(self):
+        """Soft-iWARP, from its folder of Debian's kernel source."""
+        self.add_modules("siw", "linux-source-" + ".".join(self.version.split(".")[:2]),
+                         "tar -xf usr/src/linux-source-*.tar.xz --strip-components=4 --wildcards "
+                         "'*/drivers/infiniband/sw/siw/*'; make -C $headers M=$PWD/siw CONFIG_RDMA_SIW=m modules")
+
+    def build_zfs(self):
+        self.add_modules("zfs", "zfs-dkms",
+                         "cd usr/src/zfs-*; ./configure --disable-dependency-tracking --with-config=kernel "
+                         "--with-linux-obj=$headers --with-linux=${headers%-amd64}-common; "
+                         "make -C module -j$HAPAIR_JOBS KCFLAGS=-g0 CONFIG_DEBUG_INFO_BTF_MODULES=")
+
     def files_of(self, *modules):
-        """The modules' files and those of what they need."""
-        files = []
-        for module in modules:
-            # Built into the kernel: nothing to load, and not an error.
-            shown = subprocess.run(["modprobe", "-d", self.folder, "-S", self.version, "--show-depends", module], check=True,
-                                   capture_output=True, text=True).stdout
-            files += [line.split()[1] for line in shown.splitlines() if line.startswith("insmod")]
-        return sorted(set(files))
+        """The modules' files and those of what they need. One that is built into the kernel has none."""
+        shown = output("modprobe", "-d", self.folder, "-S", self.version, "--show-depends", "--all", *modules)
+        return sorted({line.split()[1] for line in shown.splitlines() if line.startswith("insmod")})

@@ -12,12 +12,11 @@ from pathlib import Path
 from vm.labs.debian import Root
 from vm.labs.debian_machine import DebianMachine, add_lab, installed, make_initramfs
 from vm.labs.failure_logs import keep_logs
-from vm.labs.kernel import ROOT, Kernel, quietly
-from vm.labs.zfs_module import build_zfs
+from vm.labs.kernel import ROOT, Kernel
+from vm.labs.release import build_packages, dependencies_of
 
 PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramfs-tools busybox zstd "
-            "libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 libprometheus-cpp-core1.0 libcpg4 libcmap4 "
-            "libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 resource-agents "
+            "libibverbs1 librdmacm1 e2fsprogs resource-agents "
             "lvm2 thin-provisioning-tools mdadm xfsprogs zfsutils-linux nfs-kernel-server targetcli-fb "
             "open-iscsi nvme-cli ipmitool sg3-utils python3 pacemaker pacemaker-cli-utils corosync "
             "samba samba-vfs-modules cifs-utils dnsmasq-base multipath-tools drbd-utils openssh-server").split()
@@ -57,9 +56,7 @@ def trust_ssh(root):
     shutil.copy(root.path("/root/.ssh/id_ed25519.pub"), root.path("/root/.ssh/authorized_keys"))
 
 
-def install_package(root):
-    quietly(f"{ROOT}/deploy/package")
-    package, = Path(ROOT, "build/packages").glob("hapair_*.deb")
+def install_package(root, package):
     shutil.copy(package, root.path("/root/hapair.deb"))
     root.run("dpkg", "--install", "/root/hapair.deb")
     root.write("/etc/initramfs-tools/conf.d/private", "UMASK=0077\n")  # as hapair-initramfs would
@@ -171,15 +168,18 @@ class StackLab:
     def make_disks(self, preset, disks, zfs):
         """The storage packages keep their default settings and services."""
         if zfs:
-            build_zfs(self.kernel)
+            self.kernel.build_zfs()
         for disk in disks:
             with open(self.folder / f"{disk}.img", "wb") as file:
                 file.truncate(DISK_BYTES)
-        root = Root(str(self.folder / "root"), self.kernel, [*PACKAGES, *self.more_packages])
         if preset == PACKAGED:
-            install_package(root)
+            package, = (path for path in build_packages() if path.name.startswith("hapair_"))
+            root = Root(str(self.folder / "root"), self.kernel,
+                        [*PACKAGES, *self.more_packages, *dependencies_of([package])])
+            install_package(root, package)
         else:
-            shutil.copytree(installed(preset, str(self.folder / "installed")), root.folder, dirs_exist_ok=True)
+            root = Root(str(self.folder / "root"), self.kernel, [*PACKAGES, *self.more_packages])
+            root.add_programs(installed(preset, str(self.folder / "installed")))
         root.run("sh", "-ec", "ccmd --version; hapaird --version; hapair --version")
         add_lab(root, self.alpha)
         root.install_modules(*MODULES, *["zfs"] * zfs)

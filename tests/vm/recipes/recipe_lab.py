@@ -10,8 +10,7 @@ from vm.labs.debian_machine import installed
 from vm.labs.kernel import ROOT, Kernel, output, quietly
 from vm.labs.machine import Machine
 
-PACKAGES = ("kmod iproute2 procps psmisc busybox libibverbs1 librdmacm1 libsodium23 libfmt9 libprotobuf32 "
-            "libprometheus-cpp-core1.0 libcpg4 libcmap4 libvotequorum8 libiscsi7 libnfs13 libpugixml1v5 "
+PACKAGES = ("kmod iproute2 procps psmisc busybox libibverbs1 librdmacm1 "
             "lvm2 xfsprogs nfs-kernel-server open-iscsi nvme-cli drbd-utils sg3-utils").split()
 MODULES = ("nfsd nfsv3 nfsv4 xfs crc32c_generic ipvlan veth tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod dm_mod drbd "
            "iscsi_target_mod target_core_iblock target_core_file configfs").split()
@@ -73,6 +72,7 @@ def add_agents(root, version, agents, helpers):
     (folder / "usr/sbin").mkdir()
     for helper in helpers:
         shutil.copy(helper, folder / "usr/sbin")
+        root.add_libraries_of(helper)
 
 
 def make_root_disk(machine, kernel, preset, release, more_packages):
@@ -80,7 +80,7 @@ def make_root_disk(machine, kernel, preset, release, more_packages):
     # Debian's agents are shell scripts, and their package would bring a cluster stack.
     shutil.copytree("/usr/lib/ocf", root.path("/usr/lib/ocf"), symlinks=True, dirs_exist_ok=True,
                     ignore=shutil.ignore_patterns("hapair", "linbit"))
-    shutil.copytree(installed(preset, machine.path("installed"), build=False), root.folder, dirs_exist_ok=True)
+    root.add_programs(installed(preset, machine.path("installed"), build=False))
     root.install_modules(*MODULES)
     for name in ("share_disks", "fence_lab"):
         root.write(f"/root/{name}", Path(ROOT, "tests/vm/guest", name).read_bytes(), 0o755)

@@ -21,7 +21,7 @@ PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "
 
 def upgrade(server):
     before = server.must("hapair version", LONG_S)
-    server.must("cp -a --remove-destination /root/current/usr / && hapair restart", LONG_S)
+    server.must("cp -a --remove-destination /root/current/usr / && hapair restart && { hapair fence accept || :; }", LONG_S)
     expect(server.must("hapair version", LONG_S) != before, f"{server.node} has left {before.split()[1]}")
 
 
@@ -40,6 +40,7 @@ class UpgradeLab(StackLab):
                 copy = Path(root.path(f"/root/{version}/{path}"))
                 copy.parent.mkdir(exist_ok=True)
                 shutil.copy(program, copy)
+                root.add_libraries_of(program)
         root.run("cp", "-a", "--remove-destination", "/root/released/usr", "/")
 
 
@@ -101,7 +102,7 @@ class LeasedUpgradeStory(UpgradeStory):
     def test_watchdog(self, observer, server):
         """The upgrade step, under the clients' load."""
         self.wait_leased()
-        server.must("touch /etc/test-watchdog; hapair watchdog forget", LONG_S)
+        server.must("touch /etc/untested-devices; hapair watchdog forget", LONG_S)
         wait("the drill can start", lambda: observer.run("hapair drill plan watchdog", LONG_S)[0] == 0)
         observer.must("systemd-run --unit drill --remain-after-exit hapair drill run watchdog --yes pair")
         server.wait_off()
