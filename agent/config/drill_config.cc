@@ -32,8 +32,9 @@ DrillConfig read_drills(ConfigObject& root) {
   drills.partner_command = object.texts("partner_command");
   if (!drills.partner_command.empty()) check_program(object, "partner_command", drills.partner_command);
   drills.allow = object.texts("allow");
-  if (!object.has("allow")) drills.allow = {"power-off", "watchdog"};
+  if (!object.has("allow")) drills.allow = {"planned", "power-off", "watchdog"};
   for (const std::string& fault : drills.allow) check_fault(object, "allow", fault);
+  if (std::ranges::count(drills.allow, "power-off") > 0) drills.allow.emplace_back("power-device");
   drills.longest = object.milliseconds("longest_ms");
   drills.probe = object.text("probe");
   for (ConfigObject& entry : object.objects("programs", false)) {

@@ -14,11 +14,11 @@
 namespace hapair::agent {
 
 // The faults of agent/tools/drills/catalogue.h, in its order.
-inline constexpr std::array<std::string_view, 26> kDrillFaults{
-    "agent-kill",   "agent-hang", "ccmd-kill",   "ccmd-hang",  "planned",       "power-off",     "reset",
-    "reboot",       "panic",      "watchdog",    "rail-cut",   "rails-cut",     "one-way-cut",   "links-cut",
-    "packet-loss",  "delay",      "cpu-load",    "disk-full",  "resource-fail", "storage-stall", "mailbox-lost",
-    "mailbox-slow", "clock-jump", "memory-load", "fence-dead", "both-nodes"};
+inline constexpr std::array<std::string_view, 27> kDrillFaults{
+    "agent-kill",   "agent-hang",   "ccmd-kill",  "ccmd-hang",    "planned",    "power-off",     "reset",
+    "reboot",       "panic",        "watchdog",   "power-device", "rail-cut",   "rails-cut",     "one-way-cut",
+    "links-cut",    "packet-loss",  "delay",      "cpu-load",     "disk-full",  "resource-fail", "storage-stall",
+    "mailbox-lost", "mailbox-slow", "clock-jump", "memory-load",  "fence-dead", "both-nodes"};
 
 // A site's own commands to inject a fault and to undo it.
 struct DrillProgram {

@@ -507,7 +507,7 @@ void Agent::poll_services() {
     signs_.poll_mailbox();
     const control::v1::StatusReply status = status_without_health();
     holds_.poll(status);
-    fencing_->check_bmcs(health_->partner_report().bmc_guid());
+    fencing_->check_targets(engine_.partner(), health_->partner_report());
     bool settled = true;
     for (PoolIndex i = 0; i < config_.pools.size(); ++i) {
       const PoolReport report = engine_.pool_report(i);
@@ -580,7 +580,7 @@ control::v1::StatusReply Agent::status_without_health() {
   describe_node(engine_, config_, now, reply);
   describe_ccm(link_, config_, ccm_problem_, now, reply);
   if (reply.ccm().has_watchdog())
-    watchdog_->describe(engine_.partner() && engine_.partner()->tests_watchdogs,
+    watchdog_->describe(engine_.partner() && engine_.partner()->tests_devices,
                         *reply.mutable_ccm()->mutable_watchdog());
   describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);

@@ -107,6 +107,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
   void expect_power_off() override { fencing_->expect_power_off(); }
   CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
+  CommandReply record_fence_test(const std::string& device, bool passed, const std::string& by) override {
+    return fencing_->record_test(device, passed, by);
+  }
   CommandReply record_watchdog_test(std::optional<Duration> reset, const std::string& by) override {
     return watchdog_->record(reset, by);
   }

@@ -28,7 +28,8 @@ FenceService::FenceService(sd_event* loop, const Clock& clock, ProcessRunner& ru
                 .step = outputs_.step,
                 .health_changed = [this](const FenceDevice& device) { log_health(device); }}),
       fencer_(runner, loop, clock, config.fencing, link, monitor_, outputs_.sync_events),
-      bmcs_(runner, monitor_, store_) {
+      bmcs_(runner, monitor_, store_),
+      tests_(monitor_, store_) {
   reconfigure();
   fencer_.resume_power_on(power_on_, [this](const FenceStep& step) { log_step(step); });
 }
@@ -75,6 +76,32 @@ CommandReply FenceService::test(const std::string& device) {
   return {.accepted = false, .text = no_such_device(config_->fencing, device)};
 }
 
+void FenceService::check_targets(const std::optional<PartnerView>& partner, const control::v1::NodeReport& report) {
+  const bool alive = presence().alive;
+  const bool answers = partner && heartbeat::answers(link_->watch().assessment().verdict);
+  if (answers && tests_.on_partner(partner->tests_devices, static_cast<std::uint16_t>(report.machine()))) {
+    log(Severity::warning, "fence-device-tested",
+        config_->pair.partner.text() + " is another machine now, so its power devices count as untested");
+    bmcs_.hurry();
+  }
+  awaits_identity_ = answers && partner->tests_devices && report.machine() == 0;
+  bmcs_.poll(clock_->now(), alive ? report.bmc_guid() : "");
+}
+
+void FenceService::describe_machine(control::v1::NodeReport& report) const {
+  report.set_bmc_guid(bmcs_.own_guid());
+  if (!bmcs_.reading_own_guid()) report.set_machine(machine_);
+}
+
+CommandReply FenceService::record_test(const std::string& device, bool passed, const std::string& by) {
+  const auto recorded = record_device_test(store_, config_->fencing.devices, device, passed);
+  if (!recorded) return {.accepted = false, .text = recorded.error()};
+  tests_.apply();
+  log(Severity::notice, "fence-device-tested", fmt::format("{}; recorded by {}", *recorded, by));
+  if (passed) outputs_.step(FenceDeviceBack{});
+  return {.accepted = true, .text = *recorded};
+}
+
 Presence FenceService::presence() const { return presence_of(link_->watch().assessment(), link_->watch().sighting()); }
 
 void FenceService::log(Severity severity, std::string kind, std::string text, ParameterList fields) const {
@@ -104,8 +131,12 @@ std::uint16_t FenceService::faults() const {
   for (std::size_t i = 0; i < monitor_.size(); ++i) {
     const FenceDevice& device = monitor_.device(i);
     if (needs_repair(device.health())) faults |= NodeFaults::kFenceDevice;
-    if (device.health() == DeviceHealth::unknown || bmcs_.unchecked(i)) faults |= NodeFaults::kUnchecked;
-    level_broken[device.config().level] |= needs_repair(device.health()) || is_poison(device.config());
+    const bool unconfirmed = device.state().unconfirmed();
+    if (device.health() == DeviceHealth::unconfirmed) faults |= NodeFaults::kUnconfirmedDevice;
+    if (device.health() == DeviceHealth::unknown || bmcs_.unchecked(i) || (unconfirmed && awaits_identity_))
+      faults |= NodeFaults::kUnchecked;
+    level_broken[device.config().level] |=
+        needs_repair(device.health()) || device.health() == DeviceHealth::unconfirmed || is_poison(device.config());
   }
   if (std::ranges::all_of(level_broken, [](const auto& level) { return level.second; }))
     faults |= NodeFaults::kCannotFence;

@@ -4,8 +4,10 @@
 #include <functional>
 
 #include "agent/config/agent_config.h"
+#include "agent/core/model/partner_view.h"
 #include "agent/daemon/partner_link.h"
 #include "agent/proof/fencing/bmc_check.h"
+#include "agent/proof/fencing/device_tests.h"
 #include "agent/proof/fencing/fence_monitor.h"
 #include "agent/proof/fencing/fencer.h"
 #include "proto/control.pb.h"
@@ -33,9 +35,11 @@ class FenceService {
   void reconfigure() {
     monitor_.configure(config_->fencing.devices);
     bmcs_.configure();
+    tests_.apply();
   }
-  // Call about once a second, with the GUID in the partner's recent report.
-  void check_bmcs(const std::string& partner_guid) { bmcs_.poll(clock_->now(), presence().alive ? partner_guid : ""); }
+  // Call about once a second, with the partner's recent report.
+  void check_targets(const std::optional<PartnerView>& partner, const control::v1::NodeReport& report);
+  CommandReply record_test(const std::string& device, bool passed, const std::string& by);
   CommandReply test(const std::string& device);
   void partner_changed();
   void compare_targets(const FenceTargets& partner) { monitor_.compare_targets(partner); }
@@ -44,7 +48,7 @@ class FenceService {
   [[nodiscard]] BootMemory load_memory(const BootId& boot) const;
 
   [[nodiscard]] TrustStore& store() { return store_; }
-  [[nodiscard]] const std::string& own_bmc_guid() const { return bmcs_.own_guid(); }
+  void describe_machine(control::v1::NodeReport& report) const;
   [[nodiscard]] bool at_rest() const { return fencer_.at_rest(); }
   // True if one level of power devices last read "off", and hapair is not about to switch the partner on.
   [[nodiscard]] bool partner_stays_off() const;
@@ -67,6 +71,9 @@ class FenceService {
   FenceMonitor monitor_;
   Fencer fencer_;
   BmcCheck bmcs_;
+  DeviceTests tests_;
+  std::uint16_t machine_ = own_machine_tag();
+  bool awaits_identity_ = false;  // the partner is about to report its machine
 };
 
 }  // namespace hapair::agent

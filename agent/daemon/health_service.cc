@@ -78,7 +78,7 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
     entry.set_path(disk.path);
     entry.set_identity(printable_line(disk.identity));
   }
-  report.set_bmc_guid(sources_.fencing.own_bmc_guid());
+  sources_.fencing.describe_machine(report);
   checks_.compare_reports(report, reports_.partner_report(now));
   if (heartbeat::answers(sources_.engine.assessment().verdict) && sources_.engine.partner())
     reports_.offer(now, report);

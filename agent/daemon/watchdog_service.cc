@@ -7,19 +7,11 @@
 #include <utility>
 
 #include "agent/base/os/folders.h"
+#include "agent/base/os/machine_identity.h"
 #include "agent/base/os/printable.h"
 
 namespace hapair::agent {
 namespace {
-
-// Changes with the mainboard, even if the system's disk is kept.
-std::string machine_identity() {
-  std::string identity;
-  for (const char* file : {"/sys/class/dmi/id/product_uuid", "/sys/class/dmi/id/board_serial",
-                           "/sys/firmware/devicetree/base/serial-number"})
-    identity += value_in(file) + "\n";
-  return identity;
-}
 
 std::string driver_of(std::string_view device) {
   std::error_code ignored;

@@ -48,6 +48,11 @@ class Findings {
 inline bool has_code(const control::v1::HealthFinding& finding, const FindingCode& code) {
   return finding.code() == code.kind().code;
 }
+// It ends with `hapair drill run acceptance`, so it prevents neither a drill nor the change that brings a new device.
+inline bool awaits_acceptance(const control::v1::HealthFinding& finding) {
+  return has_code(finding, "watchdog-untested") || has_code(finding, "fence-unconfirmed") ||
+         has_code(finding, "no-confirmed-fence");
+}
 // Nothing for a code that this release does not know.
 inline Prevents prevented_by(const control::v1::HealthFinding& finding) {
   const FindingKind* kind = find_kind(finding.code());

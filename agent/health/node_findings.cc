@@ -37,6 +37,7 @@ void check_faults(const StatusReply& status, const std::string& node, unsigned f
   const auto has = [faults](unsigned fault) { return (faults & fault) != 0; };
   if (has(NodeFaults::kFenceDevice))
     findings.add("fence-device", node, {.detail = details.fence, .advice = {repair_fence_device(status, node)}});
+  if (has(NodeFaults::kUnconfirmedDevice)) findings.add("fence-unconfirmed", node);
   if (has(NodeFaults::kStateDiskFull)) findings.add("state-disk-full", node);
   if (has(NodeFaults::kWatchdog)) findings.add("watchdog-unarmed", node);
   if (has(NodeFaults::kKeyRotation)) findings.add("key-rotation", node);
@@ -267,7 +268,8 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
                       .conflicts = facts.conflicts,
                       .caches = facts.volatile_caches};
   for (const auto& device : status.fence_health()) {
-    if (faults.fence.empty() && !device.problem().empty()) faults.fence = device.name() + ": " + device.problem();
+    if (faults.fence.empty() && !device.problem().empty() && device.needs_repair())
+      faults.fence = device.name() + ": " + device.problem();
   }
   if (status.state_disk() == "unwritable") details.add("state-disk-unwritable", node);
   check_faults(status, node, facts.faults.node, std::move(faults), details);

@@ -15,7 +15,7 @@ Findings notices_of(const control::v1::StatusReply& status) {
   for (const std::string& problem : ccm.early_boot_problems()) notices.add("early-boot", node, {.detail = problem});
   if (!ccm.watchdog().problem().empty()) notices.add("watchdog-problem", node, {.detail = ccm.watchdog().problem()});
   for (const auto& device : status.fence_health()) {
-    if (device.needs_repair() || device.problem().empty()) continue;
+    if (device.needs_repair() || device.unconfirmed() || device.problem().empty()) continue;
     notices.add("fence-device-note", node,
                 {.subject = device.name(), .detail = with_detail(device.health(), device.problem())});
   }

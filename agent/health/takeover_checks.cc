@@ -119,7 +119,12 @@ void check_proof(const StatusReply& status, const Taker& taker, Findings& findin
   const auto [no_fence, repair] = fence_gap(status, taker);
   const bool mailbox = status.arbiter() == ArbiterKind::mailbox;
   if (!mailbox && status.arbiter() != ArbiterKind::corosync) {
-    if (!no_fence.empty()) findings.add("cannot-fence", node, {.detail = no_fence, .advice = repair});
+    constexpr unsigned kAwaitsTest = NodeFaults::kCannotFence | NodeFaults::kUnconfirmedDevice;
+    if ((taker.faults & kAwaitsTest) == kAwaitsTest) {
+      findings.add("no-confirmed-fence", node);
+    } else if (!no_fence.empty()) {
+      findings.add("cannot-fence", node, {.detail = no_fence, .advice = repair});
+    }
     return;
   }
   // The owner offers a lease, so the cause is usually on its side.

@@ -94,7 +94,6 @@ void read_early_boot(ConfigObject& rail, RailConfig& config) {
 }
 
 void read_rail(ConfigObject& rail, RailConfig& config, const Duration& operation_deadline) {
-  static constexpr std::array<std::string_view, 3> kFabrics{"shm", "iwarp", "verbs"};
   config.name = read_name<RailName>(rail, "name");
   const std::size_t problems = rail.problems().lines().size();
   config.fabric = rail.choice<FabricKind>("fabric", kFabrics);

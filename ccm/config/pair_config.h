@@ -19,6 +19,7 @@
 namespace hapair::ccm {
 
 enum class FabricKind : std::uint8_t { shm, iwarp, verbs };
+inline constexpr std::array<std::string_view, 3> kFabrics{"shm", "iwarp", "verbs"};
 
 // A rail's number is its index in the list, which must have the same order on both nodes.
 struct RailConfig {

@@ -28,6 +28,7 @@ hapair_host_test(host.power-off ../system/power_off_test.py)
 hapair_host_test(host.local-accounts ../system/local_accounts_test.py)
 hapair_host_test(host.wrong-disk ../system/wrong_disk_test.py)
 hapair_host_test(host.wrong-bmc ../system/wrong_bmc_test.py)
+hapair_host_test(host.acceptance ../system/acceptance_test.py)
 hapair_host_test(host.fence-rules fence_rules_test.py Local)
 foreach(group Agents Disks Nodes)
   hapair_host_test(host.recovery.${group} recovery_test.py ${group})
@@ -106,6 +107,6 @@ set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup h
   PROPERTIES LABELS long-host)
 set_tests_properties(host.access host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
-set_tests_properties(host.split host.truth.short host.rules.commands host.wrong-bmc PROPERTIES COST 120)
+set_tests_properties(host.split host.truth.short host.rules.commands host.wrong-bmc host.acceptance PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak
   host.operations.TheManual host.health.local host.apply.short host.smb PROPERTIES COST 50)

@@ -126,6 +126,8 @@ class FreshServers:
         }
         for unit in UNITS:
             text = (SOURCE / "deploy/systemd" / unit).read_text().replace("ProtectHome=yes", "ProtectHome=no")
+            if unit == "hapaird.service":  # these servers cannot be switched off, so no drill could test the device
+                text = text.replace("\nExecStart=", "\nExecStartPre=-/usr/bin/hapair fence accept\nExecStart=")
             for installed, built in programs.items():
                 text = text.replace(installed, f"{self.build}/{built}")
             server.unit(unit, text)

@@ -67,7 +67,9 @@ FenceRoom::FenceRoom(World& world, Host host, const RoomOptions& options, bool h
       options_(options),
       has_devices_(has_devices),
       reads_power_(reads_power),
-      delays_(delays) {}
+      delays_(delays) {
+  for (NodeIndex node = 0; node < servers_.size(); ++node) servers_.at(node).miswired = options.miswired.at(node);
+}
 
 FenceRoom::~FenceRoom() = default;
 
@@ -91,6 +93,7 @@ Duration FenceRoom::start_agent(NodeIndex node) {
     const agent::DeviceTrust trust(stored != nullptr ? stored->trust().trust() : agent::Trust::unverified,
                                    world_.options().policy.beats_end);
     driver.monitored.push_back(&driver.wired.emplace_back(Device{{plan, trust}, outlet}).state);
+    driver.monitored.back()->set_lacks_test(status == StatusMeaning::power && servers_.at(node).miswired);
   };
   if (options_.wiring == Wiring::poison_then_bmc) add("poison", 1, StatusMeaning::none, {});
   if (options_.wiring != Wiring::two_outlets) add("ipmi", 2, StatusMeaning::power, {});
@@ -199,7 +202,7 @@ void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
   if (!answers(node, device)) time = call.timeout;
   // A real device completes a power-off even if its caller has gone.
   if (call.action == DeviceAction::off && reads_power_ && !takes_disks(device) && answers(node, device) &&
-      driver.behaviour == FenceBehaviour::confirmed) {
+      driver.behaviour == FenceBehaviour::confirmed && !servers_.at(node).miswired) {
     host_.in_world(device.state.plan().answers_early ? options_.power_drop : time,
                    [this, node, outlet = device.outlet, losses = world_.power_losses(1 - node)] {
                      // A BMC is done with the command once the power has dropped, for whatever reason.
@@ -234,6 +237,10 @@ CallResult FenceRoom::switch_off(NodeIndex node, const Device& device) {
     return world_.reserved_disks().fence(node) ? exited(0) : exited(1, "the disks were not taken");
   CallResult silence{.objection = "no answer from the device"};
   if (!answers(node, device)) return silence;
+  if (servers_.at(node).miswired) {
+    servers_.at(node).stranger_is_on = false;
+    return exited(0);
+  }
   switch (driver.behaviour) {
     case FenceBehaviour::confirmed:
       if (!reads_power_) cut(1 - node, device.outlet);
@@ -330,7 +337,8 @@ void FenceRoom::review(NodeIndex node) {
   agent::review_trust(driver.monitored, world_.now(), partner);
   std::map<int, bool> level_broken;
   for (const agent::DeviceState* state : driver.monitored) {
-    level_broken[state->plan().level] |= state->untrusted() || !has_status(state->plan().status) ||
+    level_broken[state->plan().level] |= state->untrusted() || state->unconfirmed() ||
+                                         !has_status(state->plan().status) ||
                                          (state->reading() && state->reading()->state == PowerState::unknown);
     const std::optional<Instant> at = state->trust().review_at();
     if (partner.alive && at && std::exchange(driver.review_at, at) != at)
@@ -367,6 +375,7 @@ bool FenceRoom::answers(NodeIndex asker, const Device& device) const {
 PowerState FenceRoom::truth(NodeIndex asker, const Device& device) const {
   if (!answers(asker, device)) return PowerState::unknown;
   if (takes_disks(device)) return world_.reserved_disks().holds_all(asker) ? PowerState::off : PowerState::on;
+  if (servers_.at(asker).miswired) return servers_.at(asker).stranger_is_on ? PowerState::on : PowerState::off;
   const bool on = device.outlet ? servers_.at(1 - asker).outlets.at(*device.outlet) : world_.powered(1 - asker);
   return on ? PowerState::on : PowerState::off;
 }
@@ -397,13 +406,17 @@ void FenceRoom::repair() {
   for (NodeIndex node = 0; node < servers_.size(); ++node) {
     const Server before = std::exchange(servers_.at(node), {});
     if (!world_.powered(node)) servers_.at(node).outlets = before.outlets;
+    for (std::size_t i = 0; drivers_.at(node) && i < drivers_.at(node)->monitored.size(); ++i)
+      drivers_.at(node)->monitored[i]->set_lacks_test(false);
+    if (before.miswired && world_.engine(node) != nullptr)
+      host_.in_agent(node, Duration{}, [this, node] { host_.step(node, agent::FenceDeviceBack{}); });
     on_partner_changed(node);
   }
 }
 
 bool FenceRoom::reaches_devices(NodeIndex asker) const {
   const auto works = [](FenceBehaviour behaviour) { return behaviour == FenceBehaviour::confirmed; };
-  return has_devices_ && servers_.at(asker).reaches_devices &&
+  return has_devices_ && servers_.at(asker).reaches_devices && !servers_.at(asker).miswired &&
          std::ranges::all_of(servers_.at(asker).behaviours, works);
 }
 

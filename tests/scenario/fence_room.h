@@ -35,6 +35,8 @@ struct RoomOptions {
   Duration firmware{};    // of every boot but the first
   bool reboots = false;   // the devices' action
   bool cycles = false;    // with `reboots`: a node that was found off stays off
+  // Until the repair, that node's power devices control a stranger, and so have passed no test.
+  std::array<bool, 2> miswired{};
   Duration query_time = std::chrono::milliseconds(20);
 };
 
@@ -97,6 +99,8 @@ class FenceRoom {
     bool first_outlet_in_repair = false;
     std::deque<FenceBehaviour> behaviours{FenceBehaviour::confirmed};  // of the rounds that it runs
     bool reaches_devices = true;
+    bool miswired = false;
+    bool stranger_is_on = true;
   };
 
   void carry_out(NodeIndex node);

@@ -198,6 +198,13 @@ void add_combination(Plan& plan, std::uint64_t seed) {
   plan.options.room.power_drop = milliseconds(pick(2) == 0 ? 0 : 1 + pick(4000));
   plan.options.room.firmware = seconds(pick(4) == 0 ? 10 + pick(60) : 0);
   if (pick(8) == 0) plan.options.room.power_drop = milliseconds(4000 + pick(12'000));
+  // A pair that was not accepted. Its own dice leave the rest of each seed as it is.
+  if (std::mt19937_64 site(seed ^ 0x73697465ULL); site() % 8 == 0) {
+    plan.options.room.miswired = {site() % 2 == 0, site() % 2 == 0};
+    plan.options.dead_watchdog = combination.watchdog && site() % 2 == 0;
+    if (plan.options.room.miswired != std::array{false, false}) plan.features.emplace_back("wrong-power-device");
+    if (plan.options.dead_watchdog) plan.features.emplace_back("dead-watchdog");
+  }
   Duration resync = milliseconds(pick(2) == 0 ? 100 + pick(900) : 1000 + pick(7000));
   if (pick(8) == 0) resync = seconds(3600);
   plan.acts = {{kRepair, "boot", fmt::format("boot both; a resynchronization takes {:.0f} ms", ms_of(resync)),

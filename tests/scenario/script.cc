@@ -418,6 +418,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       policy_.fences = words[2] != "none";
     } else if (words[1] == "power-queries") {
       set_times_.emplace_back([on = words[2] == "on"](agent::EnginePolicy& policy) { policy.queries_power = on; });
+    } else if (words[1] == "power-devices") {
+      room_.miswired.fill(words[2] == "miswired");
     } else if (words[1] == "watchdog") {
       watchdog_ = words[2] == "on";
       dead_watchdog_ = words[2] == "dead";

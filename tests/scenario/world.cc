@@ -613,6 +613,7 @@ void World::repair_everything() {
   bad_writes_ = 0;
   firmware_ = {};
   room_.repair();
+  options_.dead_watchdog = false;
   for (ReplicatedDisk& disk : replicated_disks_) disk.repair();
   reserved_disks_.repair();
   for (MailboxDisk& disk : disks_) {

@@ -125,7 +125,7 @@ void World::note_history() {
   history_.observe({.now = now_,
                     .in_touch = joined,
                     .can_talk = runs(0) && runs(1) && (rail_works() || share_disk),
-                    .fit_for_leases = joined && can_lease(0) && can_lease(1),
+                    .fit_for_leases = joined && !options_.dead_watchdog && can_lease(0) && can_lease(1),
                     .signs_work = reserved_disks_.signs_work() && joined && served_once(0) && served_once(1),
                     .ccm_runs = {nodes_[0].ccm.has_value(), nodes_[1].ccm.has_value()},
                     .reaches_devices = {room_.reaches_devices(0), room_.reaches_devices(1)}});

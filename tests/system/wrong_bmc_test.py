@@ -29,6 +29,7 @@ def install_wrappers(pair):
         path = Path(pair.world.layout.node(node.node, "etc/hapair/ipmitool"))
         path.write_text(IPMITOOL.format(**bmc.options_for(node.node, "ipmi")))
         path.chmod(0o700)
+        path.with_name("untested-devices").touch()
 
 
 def device_of(node):

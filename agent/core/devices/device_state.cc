@@ -84,9 +84,13 @@ std::string DeviceState::refusal() const {
     return "it reports another system GUID than the partner's own BMC, so it is not used; correct its address, which "
            "\"ipmitool lan print\" shows on the partner";
   }
-  if (!untrusted()) return {};
-  return "it read \"off\" while the partner was alive, and is not used until it reads \"on\"; check its address and "
-         "outlet";
+  if (untrusted()) {
+    return "it read \"off\" while the partner was alive, and is not used until it reads \"on\"; check its address and "
+           "outlet";
+  }
+  return unconfirmed()
+             ? "it is not used until a test shows that it controls the partner; run hapair drill run acceptance"
+             : "";
 }
 
 void review_trust(const DeviceStates& devices, Instant now, const Presence& partner) {
@@ -103,8 +107,9 @@ void review_trust(const DeviceStates& devices, Instant now, const Presence& part
 const DeviceState* proof_of_power_off(const DeviceStates& devices, Instant asked) {
   const auto proves = [asked](const DeviceState& device) {
     const auto& reading = device.reading();
-    return device.plan().status == StatusMeaning::power && !device.reserved() && !device.misdirected() && reading &&
-           reading->began >= asked && reading->state == PowerState::off && device.trust().off_is_proof();
+    return device.plan().status == StatusMeaning::power && !device.reserved() && !device.misdirected() &&
+           !device.unconfirmed() && reading && reading->began >= asked && reading->state == PowerState::off &&
+           device.trust().off_is_proof();
   };
   bool level_is_off = true;
   for (std::size_t i = 0; i < devices.size(); ++i) {

@@ -38,6 +38,8 @@ class DeviceState {
   // The partner's configuration names the same BMC or outlet, so one of the nodes would switch itself off.
   void set_shared(bool shared) { shared_ = shared; }
   void set_target(DeviceTarget target) { target_ = target; }
+  // No test has shown that it controls the partner.
+  void set_lacks_test(bool lacks) { lacks_test_ = lacks; }
 
   [[nodiscard]] DevicePlan& plan() { return plan_; }
   [[nodiscard]] const DevicePlan& plan() const { return plan_; }
@@ -51,6 +53,8 @@ class DeviceState {
   [[nodiscard]] bool misdirected() const {
     return shared_ || target_ == DeviceTarget::this_node || target_ == DeviceTarget::stranger;
   }
+  // It may be right, but is treated like a misdirected one until a test or its identity shows that.
+  [[nodiscard]] bool unconfirmed() const { return lacks_test_ && target_ != DeviceTarget::partner; }
   [[nodiscard]] bool tries_other_settings() const { return tries_other_settings_; }
   [[nodiscard]] bool untrusted() const { return needs_trust(plan_.status) && trust_.trust() == Trust::untrusted; }
   // An "off" reading can be the late result of this node's own power-off.
@@ -77,6 +81,7 @@ class DeviceState {
   bool tries_other_settings_ = false;
   bool reserved_ = false;
   bool shared_ = false;
+  bool lacks_test_ = false;
   DeviceTarget target_ = DeviceTarget::unknown;
 };
 

@@ -83,7 +83,7 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
 // During an upgrade, the partner cannot run the test yet, so the lease stays as it was.
 bool LeaseAgreement::awaits_watchdog_test() const {
   const std::optional<PartnerView>& theirs = view_.partner.view();
-  return basis_.has_watchdog() && !basis_.has_tested_watchdog() && theirs && theirs->tests_watchdogs;
+  return basis_.has_watchdog() && !basis_.has_tested_watchdog() && theirs && theirs->tests_devices;
 }
 
 bool LeaseAgreement::left_running(PoolIndex pool) const {

@@ -66,7 +66,8 @@ struct NodeFaults {
   static constexpr std::uint16_t kUnchecked = 2048;     // the first readiness checks have not finished
   static constexpr std::uint16_t kOtherWarning = 4096;  // see NodeReport in proto/control.proto
   static constexpr std::uint16_t kOtherCritical = 8192;
-  static constexpr std::uint16_t kExportsPool = 16384;  // its own NFS server keeps a served pool from unmounting
+  static constexpr std::uint16_t kExportsPool = 16384;        // its own NFS server keeps a served pool from unmounting
+  static constexpr std::uint16_t kUnconfirmedDevice = 32768;  // a power device awaits its test
 
   std::uint16_t node = 0;
   std::uint16_t unready = 0;  // a bit for each pool that cannot start here, in the publisher's order

@@ -113,7 +113,8 @@ void write_node_fields(const PublishedView& view, ccm::AgentBlockLayout& block) 
   set_node_field(block, NodeField::fence_acting_ms, static_cast<std::uint32_t>(view.fence_timing.acting.count()));
   set_node_field(block, NodeField::own_standby, view.standby.own.bits);
   set_node_field(block, NodeField::partner_standby, view.standby.partner.bits);
-  set_node_field(block, NodeField::faults, std::uint32_t{view.faults.unready} << 16U | view.faults.node);
+  set_node_field(block, NodeField::faults,
+                 std::uint32_t{view.faults.unready} << 16U | (view.faults.node & kNodeFaultBits));
   std::uint64_t mixed = std::uint64_t{view.reloading ? 1U : 0U} << kReloadingAt;
   for (std::size_t i = 0; i < view.fence_targets.size(); ++i)
     mixed |= std::uint64_t{view.fence_targets.at(i)} << (kTargetsAt + i * kFenceTargetBits);
@@ -232,7 +233,8 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   const auto more = std::bit_cast<StatusExtensionLayout>(extension);
   view.lease = read_lease(more);
   view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
-  view.tests_watchdogs = more.version >= 2;
+  if ((more.flags & StatusExtensionLayout::kUnconfirmedDevice) != 0) view.faults |= NodeFaults::kUnconfirmedDevice;
+  view.tests_devices = more.version >= 2;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
@@ -308,6 +310,7 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   layout.lease_fed_ms = static_cast<std::uint32_t>(view.lease.fed.count());
   layout.flags = Layout::kStorageRecords;
   if (view.storage_saved) layout.flags |= Layout::kStorageSaved;
+  if ((view.faults.node & NodeFaults::kUnconfirmedDevice) != 0) layout.flags |= Layout::kUnconfirmedDevice;
   if (view.lease.offered) layout.flags |= Layout::kLeaseOffered;
   if (view.lease.bound) layout.flags |= Layout::kLeaseBound;
   if (view.lease.armed) layout.flags |= Layout::kLeaseArmed;

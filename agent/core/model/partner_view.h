@@ -112,8 +112,8 @@ struct PartnerView {
   bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
   bool replicates = false;  // it has replicated pools, and can read PublishedCopy
   PublishedLease lease{};
-  bool storage_saved = false;    // it is not writing its storage records
-  bool tests_watchdogs = false;  // its release has the drill for that
+  bool storage_saved = false;  // it is not writing its storage records
+  bool tests_devices = false;  // its release has the drills for watchdogs and power devices
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };

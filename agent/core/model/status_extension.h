@@ -32,6 +32,7 @@ struct StatusExtensionLayout {
   static constexpr std::uint16_t kWantsAcknowledgment = 8;
   static constexpr std::uint16_t kStorageRecords = 16;  // since version 2
   static constexpr std::uint16_t kStorageSaved = 32;
+  static constexpr std::uint16_t kUnconfirmedDevice = 64;  // 0.5.0 gives that bit of NodeFaults another meaning
 
   std::uint16_t version;  // 0: there is no extension
   std::uint16_t flags;

@@ -30,7 +30,9 @@ void tell(const CommandReply& answer, control::v1::Reply& reply) {
   for (const PoolName& pool : answer.pools) reply.mutable_command()->add_pools(pool.text());
 }
 
-CommandReply test_fence(ControlHandler& handler, const control::v1::FenceTestRequest& request) {
+CommandReply test_fence(ControlHandler& handler, const control::v1::FenceTestRequest& request, const std::string& by) {
+  if (request.has_passed())
+    return handler.record_fence_test(printable_line(request.device(), 64), request.passed(), by);
   if (!request.power_off_follows()) return handler.test_fence(printable_line(request.device(), 64));
   handler.expect_power_off();
   return {.accepted = true, .text = "the next power-off is measured"};
@@ -366,7 +368,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       pass_on(connection, request.partner(), reply);
       break;
     case Request::kFenceTest:
-      if (may_act(connection, reply)) tell(test_fence(*handler_, request.fence_test()), reply);
+      if (may_act(connection, reply)) tell(test_fence(*handler_, request.fence_test(), operator_of(connection)), reply);
       break;
     case Request::kWatchdogTest:
       if (may_act(connection, reply)) {

@@ -58,6 +58,9 @@ class ControlHandler {
   virtual void expect_power_off() {}
   // Starts the fence device's status queries; status() has the results.
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
+  virtual CommandReply record_fence_test(const std::string& /*device*/, bool /*passed*/, const std::string& /*by*/) {
+    return {};
+  }
   // Without a time, the watchdog counts as untested again.
   virtual CommandReply record_watchdog_test(std::optional<Duration> /*reset*/, const std::string& /*by*/) { return {}; }
   // Logs a drill's progress. It must not affect any decision.

@@ -73,6 +73,7 @@ void BmcCheck::read_own_bmc(Instant now) {
   own_guid_query_.running =
       runner_.run(own_bmc_call(program, {"raw", "0x06", "0x37"}), [this, now](const ProcessResult& result) {
         const auto ended = std::move(own_guid_query_.running);
+        own_guid_query_.done = true;
         if (!result.succeeded()) {
           own_guid_query_.due = now + kCompareInterval;
         } else if (const std::string guid = guid_in(result.out); std::exchange(own_guid_, guid) != guid) {

@@ -36,6 +36,8 @@ class BmcCheck {
            (comparable(index) && partner_alive_ && (queries_[index].running || queries_[index].due == Instant()));
   }
   [[nodiscard]] const std::string& own_guid() const { return own_guid_; }
+  // The first attempt to read that has not ended.
+  [[nodiscard]] bool reading_own_guid() const { return own_guid_query_.running && !own_guid_query_.done; }
 
  private:
   struct Query {

@@ -15,6 +15,7 @@ inline control::v1::FenceDeviceStatus status_of(const FenceDevice& device, bool 
   status.set_needs_repair(needs_repair(device.health()));
   status.set_problem(device.problem());
   status.set_testing(testing);
+  status.set_unconfirmed(device.state().unconfirmed());
   status.set_delay_ns(device.config().delay.count());
   if (const auto& reading = device.reading()) {
     status.set_reading(std::string(text_of(reading->state)));

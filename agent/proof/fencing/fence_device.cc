@@ -18,6 +18,8 @@ std::string_view text_of(DeviceHealth health) {
       return "unmonitored";
     case DeviceHealth::unverified:
       return "unverified";
+    case DeviceHealth::unconfirmed:
+      return "unconfirmed";
     case DeviceHealth::untrusted:
       return "untrusted";
     case DeviceHealth::failed:
@@ -133,6 +135,7 @@ DeviceHealth FenceDevice::health() const {
   const auto& last = reading();
   if (!last) return DeviceHealth::unknown;
   if (last->state == PowerState::unknown) return DeviceHealth::failed;
+  if (state_.unconfirmed()) return DeviceHealth::unconfirmed;
   return needs_trust(contract_.status) && state_.trust().trust() == Trust::unverified ? DeviceHealth::unverified
                                                                                       : DeviceHealth::ok;
 }

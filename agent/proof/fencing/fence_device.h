@@ -20,6 +20,7 @@ enum class DeviceHealth : std::uint8_t {
   ok,
   unmonitored,  // a poison device, which has no status to query
   unverified,
+  unconfirmed,  // it answers, but may control another machine
   untrusted,
   failed,  // the last query failed
   misconfigured,

@@ -107,7 +107,8 @@ std::optional<Instant> FenceMonitor::due_at(const Entry& entry, const Presence& 
   if (!reading) return *entry.tested_at + kVerifyInterval;
   // If the partner has no pool, no takeover asks for its power.
   if (!partner.alive && reading->ended < entry.off_expected_until) return reading->ended + kVerifyInterval;
-  const bool healthy = device.health() == DeviceHealth::ok;
+  const bool healthy = device.health() == DeviceHealth::ok || (device.health() == DeviceHealth::unconfirmed &&
+                                                               device.state().trust().trust() == Trust::trusted);
   // Query again soon if the partner is alive now but was not at the last query, which thus could not verify the device.
   // An "off" from before the current verdict proves nothing either.
   const bool off = reading->state == PowerState::off;

@@ -30,10 +30,12 @@ void append_raw(std::vector<std::byte>& bytes, const T& value) {
   for (const std::byte byte : std::as_bytes(std::span(&value, 1))) bytes.push_back(byte);
 }
 
-// A new password does not make it another BMC.
-ccm::Digest target_identity(const FenceDeviceConfig& device) {
-  const std::string text = "target\n" + type_of(device).target(device);
-  return ccm::digest_of(std::as_bytes(std::span(text)));
+ccm::Digest digest_of_text(const std::string& text) { return ccm::digest_of(std::as_bytes(std::span(text))); }
+
+std::string options_text(const FenceDeviceConfig& device) {
+  std::string text = device.program + "\n";
+  for (const auto& [name, value] : device.options) text += fmt::format("{}={}\n", name, value);
+  return text;
 }
 
 }  // namespace
@@ -77,6 +79,7 @@ TrustStore::TrustStore(sd_event* loop, const std::string& state_dir, const NodeN
   auto entries = content ? decode_trust(std::as_bytes(std::span(*content))) : std::unexpected(content.error());
   if (entries) {
     entries_ = std::move(*entries);
+    from_last_release_ = std::ranges::count(entries_, Trust::trusted, &TrustEntry::trust) > 0;
   } else {
     on_problem_(fmt::format("{} is ignored: {}. The fence devices are verified again", path, entries.error()));
   }
@@ -87,9 +90,13 @@ std::uint16_t stored_time(Duration time) {
 }
 
 ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device) const {
-  std::string text = fmt::format("{}\n{}\n", partner_.view(), device.program);
-  for (const auto& [name, value] : device.options) text += fmt::format("{}={}\n", name, value);
-  return ccm::digest_of(std::as_bytes(std::span(text)));
+  return digest_of_text(partner_.text() + "\n" + options_text(device));
+}
+
+// A new password does not make it another BMC.
+TrustEntry TrustStore::target_entry(const FenceDeviceConfig& device) const {
+  const std::string target = type_of(device).target(device);
+  return get(digest_of_text("target\n" + (target.empty() ? options_text(device) : target)));
 }
 
 TrustEntry TrustStore::get(const ccm::Digest& identity) const {
@@ -98,11 +105,32 @@ TrustEntry TrustStore::get(const ccm::Digest& identity) const {
 }
 
 DeviceTarget TrustStore::target_of(const FenceDeviceConfig& device) const {
-  return std::min(static_cast<DeviceTarget>(get(target_identity(device)).shared), DeviceTarget::stranger);
+  return std::min(static_cast<DeviceTarget>(target_entry(device).shared), DeviceTarget::stranger);
 }
 
 void TrustStore::set_target(const FenceDeviceConfig& device, DeviceTarget target) {
-  put({.device = target_identity(device), .shared = std::to_underlying(target)});
+  TrustEntry entry = target_entry(device);
+  entry.shared = std::to_underlying(target);
+  put(entry);
+}
+
+bool TrustStore::tested(const FenceDeviceConfig& device) const { return target_entry(device).off_10ms != 0; }
+
+void TrustStore::set_tested(const FenceDeviceConfig& device, bool tested) {
+  TrustEntry entry = target_entry(device);
+  entry.off_10ms = tested ? 1 : 0;
+  put(entry);
+}
+
+KnownPartner TrustStore::partner() const {
+  const TrustEntry entry = get(digest_of_text("partner"));
+  return {.tests_devices = entry.shared == 0 ? !from_last_release_ : entry.shared == 2, .machine = entry.off_10ms};
+}
+
+void TrustStore::set_partner(const KnownPartner& partner) {
+  put({.device = digest_of_text("partner"),
+       .shared = static_cast<std::uint8_t>(partner.tests_devices ? 2 : 1),
+       .off_10ms = partner.machine});
 }
 
 void TrustStore::set(const FenceDeviceConfig& device, const DeviceState& state) {

@@ -8,12 +8,13 @@
 //             ignores them.
 //   4         CRC32C of everything before it
 //
-// Two more kinds of entry have the digest of another text, so older releases ignore them. One has the result of a
-// watchdog's test (watchdog_service.h), with the time until the reset. The other has the DeviceTarget of a BMC in place
-// of the byte about the partner.
+// More kinds of entry have the digest of another text, so older releases ignore them:
 //
-// Losing the file is safe: every device is then unverified until it reads "on" while the partner is alive, and the
-// watchdog is untested.
+//   - A watchdog's test (watchdog_service.h), with the time until the reset.
+//   - A device's target. The byte about the partner has its DeviceTarget, and the time is 1 if it has passed a test.
+//   - KnownPartner. That byte is 2 if the partner's release tests devices, and otherwise 1. The time has `machine`.
+//
+// Losing the file is safe: the devices and the watchdog are then untested.
 #pragma once
 
 #include <expected>
@@ -45,6 +46,13 @@ std::uint16_t stored_time(Duration time);
 std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries);
 std::expected<std::vector<TrustEntry>, std::string> decode_trust(std::span<const std::byte> bytes);
 
+// The partner as it was last seen.
+struct KnownPartner {
+  bool tests_devices = true;  // false for 0.5.0
+  std::uint16_t machine = 0;  // see own_machine_tag(); 0 if unknown
+  bool operator==(const KnownPartner&) const = default;
+};
+
 class TrustStore {
  public:
   using OnProblem = std::function<void(const std::string&)>;
@@ -53,15 +61,21 @@ class TrustStore {
   [[nodiscard]] TrustEntry get(const ccm::Digest& identity) const;
   [[nodiscard]] TrustEntry get(const FenceDeviceConfig& device) const { return get(identity_of(device)); }
   [[nodiscard]] DeviceTarget target_of(const FenceDeviceConfig& device) const;
+  [[nodiscard]] bool tested(const FenceDeviceConfig& device) const;
+  [[nodiscard]] KnownPartner partner() const;
   // These never block. They also repeat a write that failed.
   void put(const TrustEntry& next);
   void set(const FenceDeviceConfig& device, const DeviceState& state);
   void set_target(const FenceDeviceConfig& device, DeviceTarget target);
+  void set_tested(const FenceDeviceConfig& device, bool tested);
+  void set_partner(const KnownPartner& partner);
 
  private:
   [[nodiscard]] ccm::Digest identity_of(const FenceDeviceConfig& device) const;
+  [[nodiscard]] TrustEntry target_entry(const FenceDeviceConfig& device) const;
 
   NodeName partner_;
+  bool from_last_release_ = false;  // the file was written beside a partner that tests no devices
   OnProblem on_problem_;
   std::vector<TrustEntry> entries_;  // oldest first; includes earlier configurations
   std::uint64_t generation_ = 0;

@@ -8,7 +8,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
-          commands/drbd_commands.cc commands/drill_commands.cc commands/fence_test_command.cc commands/watchdog_commands.cc commands/goals.cc commands/health_command.cc
+          commands/drbd_commands.cc commands/drill_commands.cc commands/fence_accept_command.cc commands/fence_test_command.cc commands/watchdog_commands.cc commands/goals.cc commands/health_command.cc
           commands/history_commands.cc commands/hold_options.cc commands/pool_views.cc
           commands/init_command.cc commands/metrics_command.cc commands/outcome.cc
           commands/pool_commands.cc commands/pool_tools.cc commands/prepare_command.cc commands/progress_watch.cc

@@ -9,8 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
-#include <filesystem>
-#include <iostream>
+#include <memory>
 #include <optional>
 #include <sstream>
 #include <thread>
@@ -20,12 +19,14 @@
 #include "agent/config/drill_config.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/client/length.h"
+#include "agent/tools/drills/acceptance.h"
 #include "agent/tools/drills/archive.h"
 #include "agent/tools/drills/catalogue.h"
 #include "agent/tools/drills/drill_text.h"
 #include "agent/tools/drills/guardian.h"
 #include "agent/tools/drills/line_session.h"
 #include "agent/tools/drills/measurement.h"
+#include "agent/tools/drills/power_device_test.h"
 #include "agent/tools/drills/probe.h"
 #include "agent/tools/drills/readiness.h"
 #include "agent/tools/drills/recovery.h"
@@ -52,16 +53,6 @@ constexpr Duration kGoneAfter = seconds(2);
 constexpr Duration kSettling = milliseconds(500);  // the probe runs this long before and after
 constexpr Duration kAfterUndo = seconds(5);        // the guardian's time limit exceeds the planned duration by this
 constexpr int kClockSamples = 8;
-
-// A command line for this program with the same node options.
-std::vector<std::string> on_this_node(const Common& common, std::vector<std::string> words) {
-  std::error_code ignored;
-  std::vector<std::string> all{std::filesystem::read_symlink("/proc/self/exe", ignored).string(), "--config",
-                               common.config};
-  if (!common.socket.empty()) all.insert(all.end(), {"--socket", common.socket});
-  all.insert(all.end(), words.begin(), words.end());
-  return all;
-}
 
 std::string bullet_list(const std::vector<std::string>& sentences) {
   std::string out;
@@ -166,10 +157,13 @@ class Drill {
   Ready poll_again() {
     const PairView view = observe_pair(common_, drills_);
     const auto missing = missing_of(readiness(*fault_, config_, view));
-    if (fault_->name == "watchdog" && view.there) watchdog_.emplace(common_, drills_, *view.there);
-    if (missing.empty()) return {};
-    return refused(
-        fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name, bullet_list(missing)));
+    if (!missing.empty()) {
+      return refused(fmt::format("the pair's state changed, and pre-checks for {} now fail{}", fault_->name,
+                                 bullet_list(missing)));
+    }
+    if (fault_->name == "watchdog") device_test_ = std::make_unique<WatchdogTest>(common_, drills_, *view.there);
+    if (fault_->name == "power-device") device_test_ = std::make_unique<PowerDeviceTest>(common_, config_, view);
+    return {};
   }
 
   Ready choose_length() {
@@ -232,17 +226,9 @@ class Drill {
   }
 
   [[nodiscard]] Ready confirm() const {
-    const std::string pair = config_.pair.pair.text();
-    std::string typed = options_.yes;
-    if (typed.empty() && ::isatty(STDIN_FILENO) == 1 && !common_.json) {
-      say(fmt::format("{}.\nImpact: {}.\nType the pair's name ({}) to start: ", what(),
-                      with_names(fault_->radius, node_, partner_), pair));
-      std::getline(std::cin, typed);
-    }
-    if (typed == pair) return {};
-    return refused(typed.empty() ? fmt::format("confirm the pair's name with --yes {}", pair)
-                                 : fmt::format("\"{}\" does not match this pair's name, {}", typed, pair),
-                   Exit::usage);
+    const auto sure = confirm_pair(common_, config_, options_.yes,
+                                   fmt::format("{}.\nImpact: {}", what(), with_names(fault_->radius, node_, partner_)));
+    return sure ? sure : refused(sure.error().text, sure.error().exit);
   }
 
   Ready start_guardians() {
@@ -337,6 +323,7 @@ class Drill {
     LineSession& first = observer_does ? *there_ : *here_;
     LineSession& second = observer_does ? *here_ : *there_;
     const std::int64_t behind_ns = observer_does ? 0 : partner_clock_.ahead_ns;
+    const std::int64_t began_ns = ns_of(clock_.now());
     if (!started(first)) return;
     second.send("go");
     const auto from = second.await("injecting_ns", kPartnerTimeout);
@@ -345,21 +332,23 @@ class Drill {
       return;
     }
     fault_ns_ = from->value("injecting_ns", std::int64_t{0}) - behind_ns;
+    if (device_test_ && observer_does) fault_ns_ = began_ns;          // the partner has handed its pools over since
     if (fault_->name == "panic" || fault_->name == "reboot") return;  // the node may be gone before it confirms
     await_done(second, behind_ns);
   }
   bool started(LineSession& session) {
     session.send("go");
-    const auto done = session.await("done_ns", kPartnerTimeout);
-    if (done && done->contains("done_ns")) return true;
-    problem_ = "a drill helper did not start: " + session.complaint();
+    await_done(session, 0);
+    if (std::exchange(done_ns_, 0) != 0) return true;
+    if (problem_.empty()) problem_ = "a drill helper did not start: " + session.complaint();
     fault_ns_ = ns_of(clock_.now());
     return false;
   }
   void await_done(LineSession& session, std::int64_t behind_ns) {
-    const Instant until = clock_.now() + (watchdog_ ? drills_.longest : kUndoTimeout);
+    const Instant until = clock_.now() + (device_test_ ? drills_.longest : kUndoTimeout);
     while (clock_.now() < until) {
       read_probe();
+      if (&session != &*there_) read_partner();
       for (const Json& line : session.take()) {
         if (line.contains("failed")) problem_ = line.value("failed", std::string());
         if (line.contains("last_feed_ns"))
@@ -376,12 +365,13 @@ class Drill {
   // Waits for the expected result, or for the time limit.
   void follow() {
     if (fault_->pools == Pools::stay) return pump_for(lasts_);
-    if (watchdog_) {
-      if (!last_feed_) return;
-      return watchdog_->watch(*last_feed_, instant_of_ns(fault_ns_) + drills_.longest - kAfterUndo, [this] {
-        pump_for(milliseconds(50));
-        return instant_of_ns(last_alive_ns_);
-      });
+    if (device_test_) {
+      if (done_ns_ == 0) return;
+      return device_test_->watch(last_feed_.value_or(instant_of_ns(done_ns_)),
+                                 instant_of_ns(fault_ns_) + drills_.longest - kAfterUndo, [this] {
+                                   pump_for(milliseconds(50));
+                                   return instant_of_ns(last_alive_ns_);
+                                 });
     }
     const Instant until = clock_.now() + drills_.longest - kAfterUndo;
     while (clock_.now() < until) {
@@ -427,12 +417,14 @@ class Drill {
 
   void wait_until_protected() {
     const Instant until = clock_.now() + wait_limit_;
-    Recovery recovery(common_, config_, instant_of_ns(fault_ns_), fault_->pools == Pools::taken && !problem_.empty(),
+    Recovery recovery(common_, config_, instant_of_ns(fault_ns_),
+                      (fault_->pools == Pools::taken || fault_->name == "power-device") && !problem_.empty(),
                       [this](const std::string& what) { tell(fmt::format("drill {}: {}", number_, what)); });
     while (true) {
       const PairView view = observe_pair(common_, drills_);
       not_protected_ = missing_of(protection(config_, view));
-      if (watchdog_ && !watchdog_->record(view) && not_protected_.empty()) not_protected_ = {watchdog_->sentence()};
+      if (device_test_ && !device_test_->record(view) && not_protected_.empty())
+        not_protected_ = {device_test_->sentence()};
       if (not_protected_.empty()) protected_ns_ = ns_of(clock_.now());
       if (not_protected_.empty() || clock_.now() >= until) return;
       recovery.look();
@@ -508,10 +500,7 @@ class Drill {
                {"not_protected", not_protected_},
                {"expected", expectation(*fault_, config_)},
                {"measured", measure(*fault_, config_, seen)}};
-    if (watchdog_) {
-      drill["watchdog"] = {{"ok", watchdog_->passed()}, {"text", watchdog_->sentence()}};
-      if (watchdog_->passed()) drill["watchdog"]["reset_ms"] = ms_of(watchdog_->reset().value_or(Duration{}));
-    }
+    if (device_test_) device_test_->add_result(drill);
     const Archive archive(config_.state_dir);
     std::vector<Json> earlier = archive.all();
     std::erase_if(earlier, [&](const Json& other) {
@@ -552,7 +541,7 @@ class Drill {
   std::optional<LineSession> there_;
   std::optional<LineSession> here_;
   std::optional<LineSession> probe_;
-  std::optional<WatchdogTest> watchdog_;
+  std::unique_ptr<DeviceTest> device_test_;
   std::optional<Instant> last_feed_;
   std::vector<Try> tries_;
   std::int64_t fault_ns_ = 0;
@@ -568,6 +557,7 @@ class Drill {
 
 Exit run(const Common& common, const RunOptions& options) {
   std::signal(SIGPIPE, SIG_IGN);  // the next read detects that `hapair drill inject` has exited
+  if (options.fault == kAcceptance) return accept(common, options);
   const auto fault = find_fault(options.fault);
   if (!fault) return cli::complain(common, fault.error());
   auto setting = load(common);

@@ -15,6 +15,7 @@ struct RunOptions {
   std::string probe;               // empty for the configured one, or "none"
   std::string probe_at;            // a command prefix for `hapair drill probe`, such as "/usr/bin/ssh client"
   std::string wait_limit = "10m";  // how long to wait for the pair to recover
+  bool again = false;              // acceptance: repeat the tests that have passed
 };
 
 cli::Exit run(const cli::Common& common, const RunOptions& options);

@@ -81,7 +81,9 @@ std::string catalogue_text(const agent::AgentConfig& config) {
     out += fmt::format("{}  {}{}\n", cli::padded(fault.name, 13), named(fault.what, config),
                        fault.built_in || fault.place == Place::nowhere ? "" : " (needs a program in drills.programs)");
   }
-  return out + "\nRun hapair drill plan FAULT for its requirements, expected result and undo step.\n";
+  return out +
+         "\nRun hapair drill plan FAULT for its requirements, expected result and undo step.\n"
+         "hapair drill run acceptance tests all that the pair relies on, in both nodes.\n";
 }
 
 Plan plan_of(const Fault& fault, const agent::AgentConfig& config, std::vector<Point> points) {

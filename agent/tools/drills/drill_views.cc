@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "agent/tools/drills/acceptance.h"
 #include "agent/tools/drills/archive.h"
 #include "agent/tools/drills/drill_run.h"
 #include "agent/tools/drills/drill_text.h"
@@ -79,6 +80,11 @@ Exit list(const Common& common) {
 }
 
 Exit report(const Common& common, const ReportOptions& options) {
+  if (options.drill == kAcceptance) {
+    if (options.format == "junit" || options.format == "html")
+      return cli::complain(common, {Exit::usage, "the acceptance's report has the formats text and json"});
+    return report_acceptance(common, common.json || options.format == "json");
+  }
   const auto setting = load(common);
   if (!setting) return cli::complain(common, setting.error());
   const Archive archive(setting->config.state_dir);

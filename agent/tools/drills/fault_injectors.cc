@@ -22,6 +22,7 @@
 #include "agent/tools/drills/network_filter.h"
 #include "agent/tools/drills/partner_power.h"
 #include "agent/tools/drills/power_button.h"
+#include "agent/tools/drills/power_device_injector.h"
 #include "agent/tools/drills/recovery.h"
 #include "agent/tools/drills/scarcity.h"
 #include "agent/tools/drills/setting.h"
@@ -336,6 +337,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(c
                     "\"inject\": [...], \"undo\": [...]}}",
                     fault.name));
   }
+  if (fault.name == "power-device") return hand_over_injector(place);
   if (fault.place == Place::observer && fault.pools == Pools::taken) return power_button_blocker();
   if (fault.place == Place::observer) return std::make_unique<NullInjector>();
   if (fault.name == "watchdog") return watchdog_injector(place);
@@ -359,6 +361,7 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(c
 std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_observer(const Fault& fault,
                                                                                 const InjectorContext& place) {
   if (fault.name == "planned") return std::make_unique<MoveInjector>(place);
+  if (fault.name == "power-device") return power_device_injector(place);
   if (fault.pools != Pools::taken) return std::make_unique<NullInjector>();
   PartnerPower power(place.config.fencing);
   if (!power.reachable()) {

@@ -62,6 +62,13 @@ bool PartnerPower::in_first_level(std::string_view name) const {
   return device != devices_.end() && device->level == devices_.front().level;
 }
 
+bool PartnerPower::first_level_is_off() const {
+  return std::ranges::all_of(devices_, [this](FenceDeviceConfig& device) {
+    return device.level != devices_.front().level ||
+           agent::power_state_of(device, ask_device(device, "status")) == agent::PowerState::off;
+  });
+}
+
 bool PartnerPower::first_level_is_on() const {
   return std::ranges::all_of(devices_, [this](FenceDeviceConfig& device) {
     return device.level != devices_.front().level || reads_on(device);

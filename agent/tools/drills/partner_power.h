@@ -17,6 +17,7 @@ class PartnerPower {
   [[nodiscard]] bool reachable() const { return !devices_.empty(); }
   // Runs `action` on every device of the first level that switches power.
   [[nodiscard]] std::expected<void, std::string> all(std::string_view action) const;
+  [[nodiscard]] bool first_level_is_off() const;
   [[nodiscard]] bool in_first_level(std::string_view name) const;
   // Switches on every device that is off or does not answer, and retries until `wait_limit` ends. Any level may have
   // cut the power, so all are covered. The last level comes first, because earlier devices may get their power from it.

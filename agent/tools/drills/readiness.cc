@@ -49,12 +49,10 @@ std::string sentence_of(const HealthFinding& finding) { return finding.text() + 
 void check_health(const Status& here, const Status& there, std::vector<Point>& points) {
   constexpr const char* kHealthy = "hapair health is ok on both nodes";
   std::set<std::string> seen;
-  // A drill is how that ends, and the devices can be tested in any order.
-  const auto awaits_test = [](const HealthFinding& finding) { return agent::has_code(finding, "watchdog-untested"); };
   const bool held = !missing_of(points).empty();
   for (const Status* status : {&here, &there}) {
     for (const HealthFinding& finding : status->health().findings()) {
-      if (!awaits_test(finding) && seen.insert(finding.text()).second && !(held && finding.planned()))
+      if (!agent::awaits_acceptance(finding) && seen.insert(finding.text()).second && !(held && finding.planned()))
         add(points, kHealthy, false, sentence_of(finding));
     }
   }
@@ -135,14 +133,17 @@ void check_takeover(const Fault& fault, const agent::AgentConfig& config, const 
         watchdog.state() == ccm::WatchdogState::armed && !watchdog.container(),
         fmt::format("{} has no armed hardware watchdog; see hapair status --verbose there", partner));
   }
-  // These two also test a device, which needs no pool.
-  if (fault.name != "power-off" && fault.name != "watchdog") {
+  // These also test a device, which needs no pool.
+  if (fault.name != "power-off" && fault.name != "watchdog" && fault.name != "power-device") {
     add(points, fmt::format("{} has a pool to take over", partner),
         std::ranges::any_of(config.pools, [&](const auto& pool) { return pool.home.view() == partner; }),
         fmt::format("{0} is not the home of any pool; run the drill on {0} instead", partner));
   }
   if (fault.pools != Pools::taken) return;
   if (view.here) check_fences(*view.here, 2, points);
+  add(points, fmt::format("each power device is known to control {}", partner),
+      !view.here || std::ranges::none_of(view.here->fence_health(), &control::v1::FenceDeviceStatus::unconfirmed),
+      fmt::format("a power device is not known to control {}; first run hapair drill run power-device", partner));
   add(points, "automatic takeover is on", config.takeover.automatic,
       "takeover.automatic is false, so the pools would wait for an operator");
   add(points, fmt::format("a fence device can power {} off and on", partner),

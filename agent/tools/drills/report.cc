@@ -170,6 +170,8 @@ void judge(Json& drill, const std::vector<Json>& earlier) {
   check(drill, "fault made and undone", problem.empty(), problem.empty() ? text(drill, "what") : problem);
   if (const Json watchdog = drill.value("watchdog", Json()); watchdog.is_object())
     check(drill, "watchdog resets", watchdog.value("ok", false), text(watchdog, "text"));
+  if (const Json device = drill.value("power_device", Json()); device.is_object())
+    check(drill, "power device", device.value("ok", false), text(device, "text"));
   if (figures.value("shut_down", false)) {
     check(drill, "power cut", false,
           text(drill, "partner") +

@@ -2,11 +2,15 @@
 
 #include <fmt/core.h>
 #include <google/protobuf/util/json_util.h>
+#include <unistd.h>
 
+#include <cstdio>
+#include <filesystem>
+#include <iostream>
 #include <utility>
 
 #include "agent/base/os/run_to_end.h"
-#include "agent/tools/render/json.h"
+#include "agent/tools/render/answer.h"
 
 namespace hapair::drills {
 
@@ -51,6 +55,29 @@ std::expected<const Fault*, cli::Failure> find_fault(const std::string& name) {
   return std::unexpected(
       cli::Failure{Exit::usage, fmt::format("unknown fault \"{}\"{}; hapair drill list shows all faults", name,
                                             near.empty() ? "" : fmt::format("; did you mean {}?", near))});
+}
+
+std::expected<void, cli::Failure> confirm_pair(const Common& common, const agent::AgentConfig& config, std::string yes,
+                                               const std::string& impact) {
+  const std::string pair = config.pair.pair.text();
+  if (yes.empty() && ::isatty(STDIN_FILENO) == 1 && !common.json) {
+    cli::print(fmt::format("{}.\nType the pair's name ({}) to start: ", impact, pair));
+    std::fflush(stdout);
+    std::getline(std::cin, yes);
+  }
+  if (yes == pair) return {};
+  return std::unexpected(
+      cli::Failure{Exit::usage, yes.empty() ? fmt::format("confirm the pair's name with --yes {}", pair)
+                                            : fmt::format("\"{}\" does not match this pair's name, {}", yes, pair)});
+}
+
+std::vector<std::string> on_this_node(const Common& common, std::vector<std::string> words) {
+  std::error_code ignored;
+  std::vector<std::string> all{std::filesystem::read_symlink("/proc/self/exe", ignored).string(), "--config",
+                               common.config};
+  if (!common.socket.empty()) all.insert(all.end(), {"--socket", common.socket});
+  all.insert(all.end(), words.begin(), words.end());
+  return all;
 }
 
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words) {

@@ -24,6 +24,12 @@ struct Setting {
 std::expected<Setting, cli::Failure> load(const cli::Common& common);
 std::expected<const Fault*, cli::Failure> find_fault(const std::string& name);
 
+// Succeeds if `yes` is the pair's name, or if the operator types that after reading `impact`.
+std::expected<void, cli::Failure> confirm_pair(const cli::Common& common, const agent::AgentConfig& config,
+                                               std::string yes, const std::string& impact);
+
+// A command line for this program with the same node options.
+std::vector<std::string> on_this_node(const cli::Common& common, std::vector<std::string> words);
 // The command that runs `words` on the partner.
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
 // Returns hapaird's status. If it does not answer, returns nothing and sets `silence` to the reason.

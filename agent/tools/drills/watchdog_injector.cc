@@ -1,11 +1,9 @@
 #include "agent/tools/drills/watchdog_injector.h"
 
-#include <unistd.h>
-
 #include <thread>
 #include <utility>
 
-#include "agent/base/os/run_to_end.h"
+#include "agent/tools/drills/power_device_injector.h"
 #include "ccm/client/client.h"
 
 namespace hapair::drills {
@@ -16,14 +14,12 @@ constexpr Duration kCcmdPoll = std::chrono::milliseconds(20);
 
 class WatchdogInjector final : public FaultInjector {
  public:
-  WatchdogInjector(ccm::Client ccmd, std::string systemctl, Duration timeout)
-      : ccmd_(std::move(ccmd)), systemctl_(std::move(systemctl)), timeout_(timeout) {}
+  WatchdogInjector(ccm::Client ccmd, std::unique_ptr<FaultInjector> hand_over)
+      : ccmd_(std::move(ccmd)), hand_over_(std::move(hand_over)) {}
 
-  // A stopped hapaird has also disconnected its DRBD copies, so the reset holds none of the partner's writes.
   Done inject() override {
     due_ = true;
-    if (Done stopped = control_hapaird("stop"); !stopped) return stopped;
-    ::sync();
+    if (Done stopped = hand_over_->inject(); !stopped) return stopped;
     const SystemClock clock;
     const Instant deadline = clock.now();
     ccmd_.fed_until(deadline);
@@ -47,21 +43,14 @@ class WatchdogInjector final : public FaultInjector {
       if (clock.now() >= end) return std::unexpected(std::string("ccmd does not feed the watchdog again; reboot"));
       std::this_thread::sleep_for(kCcmdPoll);
     }
-    return control_hapaird("start");
+    return hand_over_->undo();
   }
 
   [[nodiscard]] std::optional<Instant> last_feed() const override { return last_feed_; }
 
  private:
-  [[nodiscard]] Done control_hapaird(const char* action) const {
-    const agent::ProcessResult result = agent::run_tool({systemctl_, action, "hapaird"}, timeout_);
-    if (result.succeeded()) return {};
-    return std::unexpected(std::string("systemctl ") + action + " hapaird: " + agent::objection_of(result, "it"));
-  }
-
   ccm::Client ccmd_;
-  std::string systemctl_;
-  Duration timeout_;
+  std::unique_ptr<FaultInjector> hand_over_;
   std::optional<Instant> last_feed_;
   std::uint64_t beat_ = 0;
   bool due_ = false;
@@ -70,13 +59,11 @@ class WatchdogInjector final : public FaultInjector {
 }  // namespace
 
 std::expected<std::unique_ptr<FaultInjector>, std::string> watchdog_injector(const InjectorContext& place) {
-  std::string systemctl = agent::program_named("systemctl");
-  if (systemctl.empty()) return std::unexpected(std::string("this drill stops hapaird with systemctl"));
-  if (!place.config.hand_over_at_shutdown)
-    return std::unexpected(std::string("with shutdown.hand_over off, the reset would interrupt the pools"));
+  auto hand_over = hand_over_injector(place);
+  if (!hand_over) return hand_over;
   auto ccmd = ccm::Client::connect(place.config.pair.ccm_socket(), "drill", Duration{}, kCcmdTimeout);
   if (!ccmd) return std::unexpected(ccmd.error().text);
-  return std::make_unique<WatchdogInjector>(std::move(*ccmd), std::move(systemctl), place.drills.longest);
+  return std::make_unique<WatchdogInjector>(std::move(*ccmd), std::move(*hand_over));
 }
 
 }  // namespace hapair::drills

@@ -83,6 +83,11 @@ bool WatchdogTest::record(const PairView& view) {
   return recorded_;
 }
 
+void WatchdogTest::add_result(cli::Json& drill) const {
+  drill["watchdog"] = {{"ok", passed()}, {"text", sentence()}};
+  if (passed()) drill["watchdog"]["reset_ms"] = ms_of(*reset_);
+}
+
 std::string WatchdogTest::sentence() const {
   const std::string title = fmt::format("the watchdog of {} ({}, timeout {})", partner_, watchdog_.driver(),
                                         time_text(static_cast<double>(watchdog_.timeout_ms())));

@@ -6,27 +6,24 @@
 #include <optional>
 #include <string>
 
-#include "agent/tools/drills/setting.h"
+#include "agent/tools/drills/device_test.h"
 
 namespace hapair::drills {
 
-class WatchdogTest {
+class WatchdogTest final : public DeviceTest {
  public:
   // `before` is the partner's status before the fault. The references outlive this.
   WatchdogTest(const cli::Common& common, const agent::DrillConfig& drills, const Status& before);
 
-  // Waits for the reset. `last_feed` is in this node's clock. `pump` takes a moment, and returns when the partner's
-  // guardian has last shown life.
-  void watch(Instant last_feed, Instant until, const std::function<Instant()>& pump);
-  // Call until it returns true. Records the result as soon as the partner's hapaird is back.
-  bool record(const PairView& view);
-
-  [[nodiscard]] bool passed() const { return recorded_ && reset_.has_value(); }
-  [[nodiscard]] std::optional<Duration> reset() const { return reset_; }
-  // The result, or why there is none.
-  [[nodiscard]] std::string sentence() const;
+  // `last_feed` is the watchdog's.
+  void watch(Instant last_feed, Instant until, const std::function<Instant()>& pump) override;
+  bool record(const PairView& view) override;
+  [[nodiscard]] std::string sentence() const override;
+  void add_result(cli::Json& drill) const override;
 
  private:
+  [[nodiscard]] bool passed() const { return recorded_ && reset_.has_value(); }
+
   const cli::Common& common_;
   const agent::DrillConfig& drills_;
   std::string partner_;

@@ -1,8 +1,9 @@
 # SCSI-3 persistent reservations, in a program of their own: a disk that hangs keeps that waiting, and nobody else.
 hapair_library(hapair_agent_reservation UNITY
   ALONE scsi_command.cc taking.cc
-  SOURCES disk_refresh.cc ended_logins.cc held_record.cc key.cc life_signs.cc multipath_pause.cc new_disk_watch.cc
-          new_path.cc orders.cc path_record.cc persistent_reserve.cc pool_reservations.cc returning_paths.cc scsi_command.cc
+  SOURCES disk_refresh.cc ended_logins.cc harmless_write.cc held_record.cc key.cc life_signs.cc multipath_pause.cc new_disk_watch.cc
+          new_path.cc orders.cc path_record.cc persistent_reserve.cc pool_reservations.cc preemption_test.cc
+          returning_paths.cc scsi_command.cc
           scsi_disk.cc storage_key.cc taking.cc
   LINKS hapair_agent_os hapair_agent_types hapair_ccm_config
   PUBLIC_LINKS hapair_agent_storage hapair_ccm_base hapair_ccm_wire Threads::Threads)

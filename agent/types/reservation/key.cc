@@ -53,6 +53,9 @@ Keyring::Keyring(const ccm::Key& pair_key, const PairNames& names, const BootId&
       own_(node_bits(pair_key, names_.pair, names_.node) | boot_bits(pair_key, names_.node, boot_id)),
       partner_node_(node_bits(pair_key, names_.pair, names_.partner)) {}
 
+ReservationKey Keyring::trial() const { return ReservationKey(own_.value() | kBootMask); }
+ReservationKey Keyring::partner_trial() const { return ReservationKey(partner_node_ | kBootMask); }
+
 KeyOwner Keyring::owner_of(ReservationKey key) const {
   if (key == own_) return KeyOwner::own;
   const std::uint64_t node = key.value() & ~kBootMask;

@@ -39,6 +39,9 @@ class Keyring {
   [[nodiscard]] ReservationKey own() const { return own_; }
   // For paths that must not be hit by a preemption of own(). It looks like the key of an earlier boot.
   [[nodiscard]] ReservationKey spare() const { return ReservationKey(own_.value() ^ 1U); }
+  // For preemption_test.h. They too look like keys of an earlier boot.
+  [[nodiscard]] ReservationKey trial() const;
+  [[nodiscard]] ReservationKey partner_trial() const;
   [[nodiscard]] KeyOwner owner_of(ReservationKey key) const;
   // Describes the key and its owner for messages: "beta's key 0x...".
   [[nodiscard]] std::string title_of(ReservationKey key) const;

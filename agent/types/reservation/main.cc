@@ -1,7 +1,9 @@
 // hapair-reserve: takes, monitors and releases a pool's SCSI-3 persistent reservations. hapaird runs it like an
 // external agent, so that a hung disk blocks only this program.
+#include <poll.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdio>
 #include <expected>
 #include <functional>
@@ -28,6 +30,7 @@ namespace {
 constexpr Duration kSearchTimeout = std::chrono::seconds(30);
 constexpr Duration kMonitorSearchTimeout = std::chrono::seconds(5);
 constexpr Duration kDiskWait = std::chrono::seconds(30);
+constexpr int kTrialPollMs = 100;
 constexpr unsigned kSearchAgainS = 2;
 constexpr useconds_t kAskAgainUs = 500'000;
 
@@ -86,6 +89,23 @@ ReserveAnswer fence(PoolReservations& reservations, const std::string& /*title*/
   if (action == "off") return reservations.fence();
   if (action == "status") return reservations.fence_status();
   return {kReserveUsage, "action \"" + action + "\" is unknown; use off or status"};
+}
+
+// Ignores the end of its caller, because it must remove its registration.
+ReserveAnswer try_writes(PoolReservations& reservations, const std::string& /*title*/) {
+  for (const int signal : {SIGHUP, SIGINT, SIGTERM, SIGPIPE}) std::signal(signal, SIG_IGN);
+  return reservations.test_writes([] {
+    return [until = SystemClock().now() + kDiskWait] {
+      return SystemClock().now() < until && ::usleep(kTrialPollMs * 1000) == 0;
+    };
+  });
+}
+
+ReserveAnswer preempt_until_input_ends(PoolReservations& reservations, const std::string& title) {
+  return reservations.test_preempt(title, [] {
+    pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+    return ::poll(&input, 1, kTrialPollMs) == 0;
+  });
 }
 
 // The probe needs no key, because it runs before the pair has one.
@@ -184,6 +204,8 @@ int main(int argc, char** argv) {
       {"check", "check that the disks can be reserved; changes nothing", for_all_pools(&PoolReservations::check)},
       {"pulse", "show life on this node's disks", for_all_pools(&PoolReservations::pulse)},
       {"listen", "print the partner's count of signs of life", for_all_pools(&PoolReservations::listen)},
+      {"test-writes", "standby: check that the disks reject writes after a preemption; changes no data", try_writes},
+      {"test-preempt", "owner: preempt the key of test-writes, until standard input ends", preempt_until_input_ends},
       {"fence", "preempt the partner to block its writes (action=off on standard input)", fence}};
   for (const auto& [name, what, order] : orders) {
     hapair::arguments::Command command = app.add_subcommand(name, what);

@@ -252,6 +252,20 @@ ReserveAnswer PoolReservations::listen() {
   return answer.message.empty() && !subject_.followed.empty() ? read_partner_signs(kSearchWhileSilent) : answer;
 }
 
+ReserveAnswer PoolReservations::test_writes(const std::function<Pause()>& new_pause) {
+  const PoolDisks found =
+      subject_.followed.empty() ? PoolDisks{subject_.listed} : hardware_.find(subject_.followed.begin()->second);
+  if (!found.gap.empty()) return {kReserveFailed, found.gap};
+  Disks disks = open(found.disks);
+  return agent::test_writes(disks, keys_, new_pause);
+}
+
+ReserveAnswer PoolReservations::test_preempt(const std::string& title, const Pause& pause) {
+  Disks disks = open(own_disks(title));
+  while (pause()) preempt_trial_keys(disks, keys_);
+  return {kReserveDone, ""};
+}
+
 ReserveAnswer PoolReservations::read_partner_signs(Duration max_age) {
   const auto found = sides(max_age);
   if (!found || (found->others.empty() && !found->gap.empty())) return {kReserveFailed, ""};

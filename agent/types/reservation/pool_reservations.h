@@ -11,6 +11,7 @@
 #include "agent/storage/pool_disks.h"
 #include "agent/types/reservation/held_record.h"
 #include "agent/types/reservation/orders.h"
+#include "agent/types/reservation/preemption_test.h"
 
 namespace hapair::agent {
 
@@ -42,6 +43,9 @@ class PoolReservations {
   // See life_signs.h.
   ReserveAnswer pulse();
   ReserveAnswer listen();
+  // See preemption_test.h. The owner's part runs as long as `pause` returns true.
+  ReserveAnswer test_writes(const std::function<Pause()>& new_pause);
+  ReserveAnswer test_preempt(const std::string& title, const Pause& pause);
 
  private:
   struct Sides {

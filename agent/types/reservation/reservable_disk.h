@@ -20,6 +20,7 @@ struct DiskProblem {
   };
   Kind kind = Kind::wrong;
   std::string text;  // a sentence that begins with the name of the disk or path
+  std::uint8_t sense_key = 0;
 };
 
 // The number of keys does not show which paths are registered. A path that returns by a new login leaves its old key
@@ -42,6 +43,10 @@ class ReservableDisk {
   // Reads through the first path that answers.
   virtual std::expected<DiskReservations, DiskProblem> read() = 0;
   virtual std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) = 0;
+  // Sends a write that changes no data. A reservation rejects it with a conflict.
+  virtual std::expected<void, DiskProblem> try_write(std::size_t path) = 0;
+  // The maker, model and firmware.
+  [[nodiscard]] virtual std::string model() const = 0;
   // Suspends this node's reads and writes, but not reservation commands. The pause outlasts this process.
   virtual std::expected<void, DiskProblem> set_paused(bool paused) = 0;
   // True if set_paused() has paused the disk, possibly in an earlier process.

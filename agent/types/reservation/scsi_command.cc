@@ -41,8 +41,8 @@ std::string host_status_text(const sg_io_hdr& header) {
 
 std::expected<std::size_t, DiskProblem> send_scsi_command(const Fd& fd, const std::string& title,
                                                           const ScsiCommand& what, Duration timeout) {
-  const auto problem = [&title](Kind kind, const std::string& text) {
-    return std::unexpected(DiskProblem{kind, title + ": " + text});
+  const auto problem = [&title](Kind kind, const std::string& text, std::uint8_t sense_key = 0) {
+    return std::unexpected(DiskProblem{kind, title + ": " + text, sense_key});
   };
   std::string last;
   for (int tries = 0; tries < kTries; ++tries) {
@@ -78,7 +78,7 @@ std::expected<std::size_t, DiskProblem> send_scsi_command(const Fd& fd, const st
         ::usleep(kBusyUs);
         continue;
       }
-      return problem(means_dead(*sense) ? Kind::silent : Kind::wrong, last);
+      return problem(means_dead(*sense) ? Kind::silent : Kind::wrong, last, sense->key);
     }
     if (header.status != kStatusGood)
       return problem(Kind::wrong, "returned SCSI status " + std::to_string(header.status));

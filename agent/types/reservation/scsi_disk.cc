@@ -13,7 +13,9 @@
 
 #include "agent/base/os/folders.h"
 #include "agent/storage/disk_layers.h"
+#include "agent/storage/disk_model.h"
 #include "agent/types/reservation/disk_refresh.h"
+#include "agent/types/reservation/harmless_write.h"
 
 namespace hapair::agent {
 namespace {
@@ -167,6 +169,16 @@ std::expected<void, DiskProblem> ScsiDisk::send(std::size_t path, const ReserveO
   const auto sent = transfer(over, {command_block(command), parameters, SG_DXFER_TO_DEV});
   if (!sent) return std::unexpected(sent.error());
   return {};
+}
+
+std::expected<void, DiskProblem> ScsiDisk::try_write(std::size_t path) {
+  const Path& over = paths_.at(path);
+  return over.problem ? std::unexpected(*over.problem) : send_harmless_write(over.fd, over.title, timeout_);
+}
+
+std::string ScsiDisk::model() const {
+  const std::optional<BlockDevice> disk = BlockDevice::at(device_);
+  return disk ? model_of(*disk) : device_;
 }
 
 bool ScsiDisk::has_new_path() const {

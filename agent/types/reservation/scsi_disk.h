@@ -24,6 +24,8 @@ class ScsiDisk final : public ReservableDisk {
   [[nodiscard]] std::size_t paths() const override { return paths_.size(); }
   std::expected<DiskReservations, DiskProblem> read() override;
   std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) override;
+  std::expected<void, DiskProblem> try_write(std::size_t path) override;
+  [[nodiscard]] std::string model() const override;
   std::expected<void, DiskProblem> set_paused(bool paused) override;
   [[nodiscard]] bool paused() const override { return pause_ && pause_->active(); }
   [[nodiscard]] bool read_only() const override { return read_only_; }

@@ -146,6 +146,8 @@ void Machine::bring_up() {
   turn_until([&] { return tgtd_.ready(); }, kStartPatience, true);
   reached("services");
   if (spec_.cluster && !stop_asked_) {
+    // The demonstration wires the power switches itself.
+    if (::access("/etc/hapair/untested-devices", F_OK) != 0) run_command({"hapair", "fence", "accept"}, kStartPatience);
     hapaird_.start(clock_.now());
     turn_until([&] { return hapaird_.ready(); }, kStartPatience, true);
   }

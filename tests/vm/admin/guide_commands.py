@@ -2,11 +2,11 @@
 
 import re
 import shlex
+from contextlib import suppress
 from pathlib import Path
 
-from driver import LONG_S, expect, show, wait
+from driver import LONG_S, MachineError, expect, show, wait
 from harness.guide import blocks_of, guide_pages
-from vm.clients.client_lab import ClientLab
 from vm.labs.failure_lab import HOST_ADDRESS, PASSWORD, ReplicatingServer
 from vm.labs.kernel import ROOT
 from vm.labs.site_lab import MAILBOX, SiteLab
@@ -24,6 +24,10 @@ ELSEWHERE = {"apt install": "vm/admin/install.py", "while date": "vm/admin/insta
 ANSWERS = {"drill run power-off": "drill run power-off --yes lab", "BMC-PASSWORD": PASSWORD,
            "hapair pool add-user": "yes secret | head -n 2 | hapair pool add-user", ",hard": ",hard,password=secret",
            "hapair pair stop": "hapair pair stop; hapair pair start"}
+UNTESTED = {"fence-unconfirmed", "watchdog-untested"}
+ACCEPTANCE_S = 1800
+SETUPS = ("reserved-disks", "mailbox-disk", "drbd-witness")
+PARTS = (*SETUPS, "pages")
 SLOW_DOWN = f"""sed -i -e 's/"ccm": *{{/{SLOWER_HEARTBEATS}/' {SLOWEST_HEARTBEATS} /etc/hapair/hapair*.json"""
 
 
@@ -34,7 +38,9 @@ class GuideServer(ReplicatingServer):
 
 class GuideLab(SiteLab):
     server_class = GuideServer
-    more_packages = ClientLab.more_packages  # for mkfs.ext4, without a root image of its own
+
+    def add_files(self, root):
+        root.write("/etc/untested-devices", "")
 
 
 def parts_of(text):
@@ -44,12 +50,13 @@ def parts_of(text):
 class Reader:
     def __init__(self, lab, disks):
         self.lab = lab
+        self.accepted = False
         self.values = ANSWERS | {f"/dev/disk/by-id/scsi-{name}": path for name, path in disks.items()} | {
             "192.0.2.": "10.9.1.", "10.11.0.": "10.9.0.", "198.51.100.": "10.9.2.",
             "/dev/disk/by-partlabel/hapair": MAILBOX, "/dev/disk/by-id/scsi-witness": MAILBOX,
             "device=/dev/disk/by-partlabel/pool-a": "device=/dev/disk/by-id/virtio-shared",
             "drbd=/dev/disk/by-partlabel/pool-a": "drbd=/dev/disk/by-id/virtio-local"} | {
-            f"ip=10.0.0.1{server.number}": f"ip={HOST_ADDRESS} ipport={power.port} cipher=3"
+            f"ip=10.0.0.1{server.number}": f"ip={HOST_ADDRESS} ipport={power.port}"
             for server, power in lab.power.items()}
 
     def type(self, line):
@@ -58,6 +65,8 @@ class Reader:
         command, _, comment = line.partition("  # ")
         for example, value in self.values.items():
             command = command.replace(example, value)
+        if "drill run acceptance" in command:
+            return self.accept(command)
         if " --apply" in command:
             command = command.replace(" --apply", "") + f"; {SLOW_DOWN}; hapair apply"
         places = {"on beta": [lab.beta], "on both nodes": lab.servers, "on a client": [lab.client]}
@@ -65,10 +74,26 @@ class Reader:
             show(f"{machine.node}# {line}")
             machine.must(f"sh -ec {shlex.quote(command)}", LONG_S)
 
+    def accept(self, command):
+        """The session on alpha ends when beta tests that node."""
+        alpha, beta = self.lab.servers
+        show(f"alpha# {command}")
+        command += " --yes " + alpha.ask("status")["pair"]
+        with suppress(MachineError, OSError):
+            if (ended := alpha.run(command, ACCEPTANCE_S))[0] == 0:
+                return
+            raise AssertionError(f"the acceptance has failed before alpha was tested:\n{ended[1]}")
+        status, said = beta.run(command, ACCEPTANCE_S)
+        expect(status == 0 and PASSWORD not in said, f"the pair is accepted:\n{said}")
+        alpha.wait_multi_user()
+        self.accepted = True
+        self.wait_healthy()
+
     def wait_healthy(self):
         def is_healthy():
             health = self.lab.alpha.ask("health")
-            return health.get("level") == "ok" and all(pool["node"] == pool["home"] for pool in health["pools"])
+            codes = {finding["code"] for finding in health.get("findings", [])} - (set() if self.accepted else UNTESTED)
+            return "pools" in health and not codes and all(pool["node"] == pool["home"] for pool in health["pools"])
         wait("each pool is at home, and health is ok", is_healthy)
 
     def follow(self, page):
@@ -87,9 +112,14 @@ class Reader:
         if "drbd=" in command:
             self.follow("drbd")
         self.wait_healthy()
+        self.type(blocks_of("setups")[-1])
+        self.accepted = False
         expect(self.lab.beta.ask("status")["setup"]["text"] == f"Setup: {name}", f"the pair has the setup {name}")
         example = Path(ROOT, f"deploy/config/hapair.{name}.json").read_text()
         expect(parts_of(alpha.must("cat /etc/hapair/hapair.json")) == parts_of(example), "its example matches")
+
+    def remove_pair(self):
+        alpha = self.lab.alpha
         alpha.must("hapair pair stop", LONG_S)
         for command in ("systemctl stop hapaird", "systemctl stop ccmd; rm -rf /etc/hapair/* /var/lib/hapair/*; sync"):
             self.lab.on_servers(lambda server: server.must(command, LONG_S))
@@ -98,10 +128,17 @@ class Reader:
             server.fault("power-off")
         self.lab.switch_on(*self.lab.servers)
 
-    def run(self):
+    def run(self, parts):
         self.type("mkfs.xfs /dev/disk/by-id/scsi-pool-a; mkfs.xfs /dev/disk/by-id/virtio-shared")
-        for name, command in zip(("reserved-disks", "mailbox-disk", "drbd-witness"), blocks_of("setups"), strict=True):
-            self.try_setup(name, command)
+        for name, command in zip(SETUPS, blocks_of("setups")[:-1], strict=True):
+            if name in parts:
+                self.try_setup(name, command)
+                if name != parts[-1]:
+                    self.remove_pair()
+        if "pages" in parts:
+            self.follow_pages()
+
+    def follow_pages(self):
         self.type("wipefs -a /dev/disk/by-id/scsi-pool-a")
         self.type("mkfs.xfs /dev/disk/by-id/scsi-pool-b; mkfs.xfs /dev/disk/by-id/scsi-office")
         # The pages that move pools come before those that add many.
@@ -114,5 +151,5 @@ def scenario(lab, built, given):
     built(given.preset, "ccm/all", "agent/all")
     storage = dict.fromkeys(LUNS, "disk") | dict.fromkeys(("local", "shared"), "drbd")
     with GuideLab(lab.folder, [Pool(name, "", "", kind, "") for name, kind in storage.items()], mailbox=True) as site:
-        Reader(site, site.set_up(given.preset)).run()
+        Reader(site, site.set_up(given.preset)).run([part for part in PARTS if part in (given.part or PARTS)])
     return 0

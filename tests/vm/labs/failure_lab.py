@@ -144,7 +144,7 @@ class Power:
 
     @property
     def device(self):
-        return f"ipmi ip={HOST_ADDRESS} ipport={self.port} username=hapair password={PASSWORD} cipher=3"
+        return f"ipmi ip={HOST_ADDRESS} ipport={self.port} username=hapair password={PASSWORD}"
 
     def run(self):
         while not self.ended:

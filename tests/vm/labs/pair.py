@@ -92,7 +92,7 @@ class Pair:
                                  "until [ -S /run/hapair/ccm.sock ]; do sleep 0.05; done", PATIENCE_S)
 
     def start_agent(self, node):
-        self.machines[node].must("setsid hapaird >> /tmp/hapaird.log 2>&1 < /dev/null &")
+        self.machines[node].must("hapair fence accept; setsid hapaird >> /tmp/hapaird.log 2>&1 < /dev/null &")
 
     def start(self, node):
         self.start_ccmd(node)

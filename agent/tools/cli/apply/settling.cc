@@ -114,8 +114,8 @@ std::string new_trouble(const OptionalStatus& before, const OptionalStatus& afte
   for (const auto& finding : after->health().findings()) {
     if (finding.level() != agent::HealthLevel::critical || finding.planned() || awaits_copy(*after, finding.pool()))
       continue;
-    // A new server or timeout is tested after the change, as the finding says.
-    if ((alone && finding.pool().empty()) || agent::has_code(finding, "watchdog-untested")) continue;
+    // A new server, device or timeout is tested after the change, as the finding says.
+    if ((alone && finding.pool().empty()) || agent::awaits_acceptance(finding)) continue;
     const bool old =
         (is_connected(before) || (before && (alone || finding.check() == "configuration"))) &&
         std::ranges::count(before->health().findings(), finding.text(), &control::v1::HealthFinding::text) > 0;

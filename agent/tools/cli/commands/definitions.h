@@ -13,6 +13,7 @@ void add_drbd(CommandLine& line);
 void add_cluster(CommandLine& line);  // for Pacemaker's agents
 void add_others(CommandLine& line);   // check, version
 void add_fence(CommandLine& line);
+void add_fence_results(CommandLine& line, arguments::Command fence);
 void add_watchdog(CommandLine& line);
 void add_init(CommandLine& line);
 void add_prepare(CommandLine& line);

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "agent/tools/drills/acceptance.h"
 #include "agent/tools/drills/drill_run.h"
 #include "agent/tools/drills/guardian.h"
 #include "agent/tools/drills/probe.h"
@@ -51,8 +52,12 @@ void add_run(CommandLine& line, arguments::Command drill) {
                    {3, "hapaird is not running on this node"},
                    {78, "configuration error"}}},
       [&line, options] { return drills::run(line.common(), *options); }, drill);
-  run.add_option("fault", options->fault, "a fault from `hapair drill list`").type_name("FAULT").required();
+  run.add_option("fault", options->fault,
+                 "a fault from `hapair drill list`, or `acceptance` to test both nodes' devices")
+      .type_name("FAULT")
+      .required();
   run.add_option("--yes", options->yes, "confirm with the pair's name instead of being asked").type_name("PAIR");
+  run.add_flag("--again", options->again, "acceptance: also repeat the tests that have passed");
   run.add_option("--for", options->length, "how long the fault lasts, such as 5s (default: see hapair drill plan)")
       .type_name("TIME");
   run.add_option("--probe", options->probe,
@@ -73,7 +78,8 @@ void add_report(CommandLine& line, arguments::Command drill) {
   arguments::Command report = line.add(
       "report", {.what = "show a drill's report", .example = "hapair drill report --format html", .endings = kEndings},
       [&line, options] { return drills::report(line.common(), *options); }, drill);
-  report.add_option("drill", options->drill, "the drill's number (default: the latest)").type_name("NUMBER");
+  report.add_option("drill", options->drill, "the drill's number, or `acceptance` (default: the latest)")
+      .type_name("NUMBER");
   report.add_option("--format", options->format, "text, json, junit or html")
       .type_name("text|json|junit|html")
       .one_of({"text", "json", "junit", "html"});
@@ -109,6 +115,19 @@ void add_parts(CommandLine& line, arguments::Command drill) {
   inject.add_option("--for-ms", options->for_ms, "undo the fault after this time").required().range(1, 3'600'000);
   inject.add_flag("--observer", options->observer, "this node runs the drill");
   inject.add_option("--lock-fd", options->lock_fd, "a descriptor that already holds the node's drill lock");
+  const auto request = std::make_shared<PartRequest>();
+  arguments::Command part = line.add(
+      "part",
+      {.what = "run or show this node's half of the acceptance", .example = "hapair drill run", .endings = kEndings},
+      [&line, request] { return drills::serve_part(line.common(), *request); }, drill);
+  part.hide();
+  part.add_option("action", request->action, "what to do")
+      .one_of({"describe", "progress", "plan", "start", "writes"})
+      .required();
+  part.add_option("--site", request->site, "the digest of both nodes' hardware");
+  part.add_option("--pool", request->pool, "the pool whose disks are tested");
+  part.add_option("--patience-s", request->patience_s, "how long to wait for the pair to recover");
+  part.add_flag("--again", request->again, "also repeat the tests that have passed");
   const auto target = std::make_shared<std::string>();
   arguments::Command probe = line.add(
       "probe", {.what = "poll a service until standard input ends", .example = "hapair drill run", .endings = kEndings},

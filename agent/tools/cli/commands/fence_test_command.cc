@@ -92,6 +92,7 @@ void add_fence(CommandLine& line) {
           [&line, name] { return fence_test(line.common(), *name); }, fence)
       .add_option("device", *name, "the device to test (default: all)")
       .type_name("NAME");
+  add_fence_results(line, fence);
 }
 
 }  // namespace hapair::cli

@@ -346,10 +346,8 @@ Exit initialise(Common common, const InitOptions& options) {
   }
   show("For the pools on DRBD, after that:", first_copy_commands(plan->pools));
   show("On a client:", connect);
-  std::vector<std::string> drills;
-  if (plan->against_partner) drills.emplace_back("hapair drill run power-off");
-  if (!plan->watchdog.empty()) drills.emplace_back("hapair drill run watchdog    # there is no lease until then");
-  show("Test the devices, on each node in turn. Each needs ssh to the other as root:", drills);
+  show("Last, test the devices that the pair relies on. Each node needs ssh to the other as root:",
+       {"hapair drill run acceptance"});
   show("Correct these problems first (hapair check lists them too):", problems);
   if (common.json) print_json(json);
   return exit;

@@ -14,10 +14,10 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST_F(APairForDrills, AllowsOnlyAPowerOffUnlessItsConfigurationHasAList) {
+TEST_F(APairForDrills, AllowsOnlyTheAcceptanceUnlessItsConfigurationHasAList) {
   json config = given();
   const auto read = [&] { return *agent::load_drill_config(folder_.write("hapair.json", config.dump())); };
-  EXPECT_THAT(read().allow, ElementsAre("power-off"));
+  EXPECT_THAT(read().allow, ElementsAre("planned", "power-off", "watchdog", "power-device"));
   config["drills"] = {{"allow", json::array()}};
   EXPECT_THAT(read().allow, IsEmpty());
   config["drills"] = {{"allow", {"agent-kill"}}, {"partner_command", {"/usr/bin/ssh", "root@beta"}}};

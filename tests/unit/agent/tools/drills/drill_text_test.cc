@@ -13,7 +13,7 @@ TEST_F(APairForDrills, ListsEachFaultWithWhatItDoes) {
   const std::string text = catalogue_text(configured());
   EXPECT_THAT(text, HasSubstr("agent-kill     hapaird on beta is killed (SIGKILL)\n"));
   EXPECT_THAT(text, HasSubstr("power-off      the fence device of alpha powers beta off, "));
-  EXPECT_EQ(static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')), catalogue().size() + 2);
+  EXPECT_EQ(static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')), catalogue().size() + 3);
 }
 
 TEST_F(APairForDrills, PlansADrillWithItsOwnTimes) {

@@ -26,6 +26,7 @@ class MemoryDisk {
   std::uint8_t type = kWriteExclusiveRegistrantsOnly;
   std::uint32_t generation = 0;
   bool counts = true;
+  bool enforces = true;
   std::vector<std::string> log;  // "alpha:0 preempt_and_abort"
   // Called before each command is carried out: another node's, in between.
   std::function<void(const ReserveOut&)> before_command = [](const ReserveOut&) {};
@@ -49,6 +50,10 @@ class MemoryDisk {
     log.push_back(from.first + ":" + std::to_string(from.second) + " " + word(command.action));
     const auto own = registered.find(from);
     if (command.action == ReserveOutAction::register_key) {
+      registered[from] = command.subject;
+      return true;
+    }
+    if (own == registered.end() && command.action == ReserveOutAction::change_key && command.key == ReservationKey{}) {
       registered[from] = command.subject;
       return true;
     }
@@ -136,6 +141,12 @@ class DiskOfNode final : public ReservableDisk {
     if (disk_->carry_out({node_, nexus_of.contains(path) ? nexus_of[path] : path}, command)) return {};
     return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": returned RESERVATION CONFLICT"});
   }
+
+  std::expected<void, DiskProblem> try_write(std::size_t path) override {
+    if (!disk_->enforces || !disk_->holder || disk_->registered.contains({node_, path})) return {};
+    return std::unexpected(DiskProblem{DiskProblem::Kind::conflict, name_ + ": returned RESERVATION CONFLICT"});
+  }
+  [[nodiscard]] std::string model() const override { return "memory"; }
 
   std::expected<void, DiskProblem> set_paused(bool paused) override {
     paused_ = paused;
