@@ -20,7 +20,7 @@ startlan 1
   addr {address} {port}
   priv_limit admin
   allowed_auths_admin md5
-  guid 0123456789abcdef0123456789ab{port}
+  guid 0123456789abcdef0123456789ab{port:04x}
 endlan
 chassis_control "{chassis}"
 user 2 true "hapair" "{password}" admin 10 md5

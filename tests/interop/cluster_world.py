@@ -194,7 +194,7 @@ class ClusterWorld(Demonstration):
         """What the cluster says of itself, as XML, asked on the first node that answers."""
         for each in [node] if node else NODES:
             with contextlib.suppress(WorldError, xml.etree.ElementTree.ParseError, subprocess.SubprocessError):
-                done = self.machines[each].execute("crm_mon", "--as-xml", timeout=20)
+                done = self.machines[each].execute("crm_mon", "--output-as=xml", timeout=20)
                 if done.returncode == 0:
                     root = xml.etree.ElementTree.fromstring(done.stdout)
                     if root.find("summary/current_dc") is not None:

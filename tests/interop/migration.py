@@ -1,15 +1,18 @@
-"""usage: tests/interop/run migration [--keep]
+"""usage: tests/interop/run migration [--shell crm|pcs] [--keep]
 
 A pair that stands alone goes under Pacemaker, and back, by the steps of docs/pacemaker.md, while two clients write to it without end:
 no resource of any pool is stopped or started on the way, and each time the new master moves a pool to show that it is one.
 
-  --keep  keep logs in /var/tmp/hapair-pacemaker.kept
+  --shell  the program and recipe that configure the cluster (default crm)
+  --keep   keep logs in /var/tmp/hapair-pacemaker.kept
 
 Exit status: 0 all went as it must, 1 it did not or could not run, 2 wrong usage, 77 skipped."""
 
 import os
+import re
 import signal
 import sys
+from pathlib import Path
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -24,10 +27,24 @@ from world.layout import NODES, POOLS  # noqa: E402
 from world.shape import Shape  # noqa: E402
 
 TOKEN_MS = 1000
+SET_PROPERTY = {"crm": "crm configure property", "pcs": "pcs property set"}
+
+
+def recipe_of(shell):
+    """With the demo's power switches, and without an application."""
+    text = Path(ROOT, "deploy/config", f"pacemaker-{shell}").read_text()
+    text = re.sub(r"(?m)^APPS=.*$", "APPS=()", text).replace("fence_ipmilan", "fence_demo")
+    text = re.sub(r"(?s) ip=\S+ username=.*?lanplus=true", " plug=$node pcmk_reboot_action=off", text)
+    return text.replace("/usr/share/pacemaker/alerts", "/usr/local/sbin")
 
 
 class MigratingWorld(ClusterWorld):
-    PROPERTIES = '<nvpair id="maintenance" name="maintenance-mode" value="true"/>'
+    FENCES = ALERTS = ""
+
+    def resources_of(self, pool):
+        return ""
+
+    constraints_of = resources_of
 
     def __init__(self, options, build_folder):
         super().__init__(options, build_folder, TOKEN_MS, Shape())
@@ -62,26 +79,33 @@ class MigrationStory(Story):
         done = self.cluster.machines[node].execute("hapair", *words)
         self.expect(done.returncode == 0, f"{node}: hapair {' '.join(words)} {done.stderr.strip()}")
 
-    def under_pacemaker(self):
+    def type(self, script):
+        done = self.cluster.machines["alpha"].execute("bash", "-c", script, timeout=600)
+        self.expect(done.returncode == 0, f"alpha: {script.splitlines()[0]} {done.stdout}{done.stderr}".strip())
+
+    def under_pacemaker(self, shell):
         since = self.cluster.now()
         for node in NODES:
             self.hapair(node, "maintenance", "on", "--reason", "goes under Pacemaker")
         self.cluster.set_arbiter("pacemaker")
         self.nothing_moved(since, "hapair obeys a cluster that is not there yet")
         self.cluster.starter.start()
+        self.wait("both nodes are members", lambda: self.cluster.online() == set(NODES))
+        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=true")
+        self.type(recipe_of(shell))
         self.wait("the cluster has found both pools promoted", lambda: all(
             self.cluster.promoted(pool.name) == [pool.home] for pool in POOLS) and self.cluster.online() == set(NODES))
-        self.cluster.tool("crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "false")
+        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=false")
         self.cluster.pause(3)
         self.wait("the cluster is at rest", self.cluster.settled)
-        self.cluster.pause(12)  # two monitors of each clone
+        self.cluster.pause(22)  # two monitors of each clone
         self.tell()
         self.expect(all(self.cluster.promoted(pool.name) == [pool.home] for pool in POOLS), "Pacemaker has both pools promoted at home")
         self.nothing_moved(since, "Pacemaker manages both pools")
 
-    def alone(self):
+    def alone(self, shell):
         since = self.cluster.now()
-        self.cluster.tool("crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "true")
+        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=true")
         self.wait("the cluster is at rest", self.cluster.settled)
         self.cluster.ending = True  # nobody starts the cluster again
         for node in NODES:
@@ -101,16 +125,18 @@ class MigrationStory(Story):
 
 
 def main(argv):
-    options = command_line.parse(__doc__, argv, lambda parser: parser.add_argument("--keep", action="store_true"))
+    options = command_line.parse(__doc__, argv, lambda parser: (
+        parser.add_argument("--shell", choices=tuple(SET_PROPERTY), default="crm"),
+        parser.add_argument("--keep", action="store_true")))
 
     def tell(story):
         say("both pools are served at home by hapair alone, and both clients write.")
         say("\nunder Pacemaker:")
-        story.under_pacemaker()
+        story.under_pacemaker(options.shell)
         story.move()
         story.home_again()
         say("\nalone again:")
-        story.alone()
+        story.alone(options.shell)
         story.moves()
     return play(lambda: MigrationStory(MigratingWorld(options, os.path.abspath(options.build_folder))), tell)
 

@@ -130,6 +130,10 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
               packages=("tests", "demo"), root=True),
         Stage("debian-13", Tier.FULL, "build, unit tests and a takeover in a Debian 13 chroot",
               [["tests/distribution", "trixie"]], after=None, packages=("vm",), root=True),
+        Stage("interop-debian-13", Tier.FULL, "the migration and the cases of Pacemaker in a Debian 13 chroot",
+              [["tests/distribution", "trixie", f"tests/interop/run {suite}"]
+               for suite in ("migration", "migration --shell pcs", "ra", "pacemaker")],
+              after=None, packages=("vm",), root=True),
         Stage("recovery", Tier.FULL, "failed stops, late disks, a hung giveback, lost pings and stray resources",
               [["/usr/bin/python3", "-B", "tests/host/recovery_test.py", "build/dev", "SlowNodes"]],
               packages=("tests", "demo"), root=True),

@@ -111,6 +111,8 @@ StepResult test_by_drill(const std::string& fault, const StepContext& context) {
   const Json figures = drill->at("measured").at("figures");
   if (const auto fence_ms = number(figures, "fence_ms"))
     append_item(sentence, "proof after " + time_text(*fence_ms), "; ");
+  if (figures.value("pools", Json::array()).empty() && fault == "power-off")
+    return fmt::format("{} was switched off and is back; it is the home of no pool", config.pair.partner.view());
   if (sentence.empty() || fault == "power-off") append_item(sentence, checks_text(*drill, {"pools served"}), "; ");
   return sentence;
 }
