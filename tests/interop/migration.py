@@ -27,7 +27,6 @@ from world.layout import NODES, POOLS  # noqa: E402
 from world.shape import Shape  # noqa: E402
 
 TOKEN_MS = 1000
-SET_PROPERTY = {"crm": "crm configure property", "pcs": "pcs property set"}
 
 
 def recipe_of(shell):
@@ -91,11 +90,11 @@ class MigrationStory(Story):
         self.nothing_moved(since, "hapair obeys a cluster that is not there yet")
         self.cluster.starter.start()
         self.wait("both nodes are members", lambda: self.cluster.online() == set(NODES))
-        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=true")
+        self.type("crm_attribute --name maintenance-mode --update true")
         self.type(recipe_of(shell))
         self.wait("the cluster has found both pools promoted", lambda: all(
             self.cluster.promoted(pool.name) == [pool.home] for pool in POOLS) and self.cluster.online() == set(NODES))
-        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=false")
+        self.type("crm_attribute --name maintenance-mode --update false")
         self.cluster.pause(3)
         self.wait("the cluster is at rest", self.cluster.settled)
         self.cluster.pause(22)  # two monitors of each clone
@@ -103,9 +102,9 @@ class MigrationStory(Story):
         self.expect(all(self.cluster.promoted(pool.name) == [pool.home] for pool in POOLS), "Pacemaker has both pools promoted at home")
         self.nothing_moved(since, "Pacemaker manages both pools")
 
-    def alone(self, shell):
+    def alone(self):
         since = self.cluster.now()
-        self.type(f"{SET_PROPERTY[shell]} maintenance-mode=true")
+        self.type("crm_attribute --name maintenance-mode --update true")
         self.wait("the cluster is at rest", self.cluster.settled)
         self.cluster.ending = True  # nobody starts the cluster again
         for node in NODES:
@@ -126,7 +125,7 @@ class MigrationStory(Story):
 
 def main(argv):
     options = command_line.parse(__doc__, argv, lambda parser: (
-        parser.add_argument("--shell", choices=tuple(SET_PROPERTY), default="crm"),
+        parser.add_argument("--shell", choices=("crm", "pcs"), default="crm"),
         parser.add_argument("--keep", action="store_true")))
 
     def tell(story):
@@ -136,7 +135,7 @@ def main(argv):
         story.move()
         story.home_again()
         say("\nalone again:")
-        story.alone(options.shell)
+        story.alone()
         story.moves()
     return play(lambda: MigrationStory(MigratingWorld(options, os.path.abspath(options.build_folder))), tell)
 
