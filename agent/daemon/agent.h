@@ -14,6 +14,7 @@
 #include "agent/base/events/record_tally.h"
 #include "agent/base/os/action_ledger.h"
 #include "agent/base/os/event_source.h"
+#include "agent/base/os/printable.h"
 #include "agent/base/os/process.h"
 #include "agent/base/state/state_store.h"
 #include "agent/base/state/state_witness.h"
@@ -107,8 +108,8 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   control::v1::PartnerReply ask_partner(const control::v1::PartnerRequest& request) override;
   void expect_power_off() override { fencing_->expect_power_off(); }
   CommandReply test_fence(const std::string& device) override { return fencing_->test(device); }
-  CommandReply record_fence_test(const std::string& device, bool passed, const std::string& by) override {
-    return fencing_->record_test(device, passed, by);
+  CommandReply record_fence_test(const control::v1::FenceTestRequest& result, const std::string& by) override {
+    return fencing_->record_test({printable_line(result.device(), 64), result.passed(), result.target()}, by);
   }
   CommandReply record_watchdog_test(std::optional<Duration> reset, const std::string& by) override {
     return watchdog_->record(reset, by);

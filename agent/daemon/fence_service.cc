@@ -93,12 +93,12 @@ void FenceService::describe_machine(control::v1::NodeReport& report) const {
   if (!bmcs_.reading_own_guid()) report.set_machine(machine_);
 }
 
-CommandReply FenceService::record_test(const std::string& device, bool passed, const std::string& by) {
-  const auto recorded = record_device_test(store_, config_->fencing.devices, device, passed);
+CommandReply FenceService::record_test(const DeviceTestResult& result, const std::string& by) {
+  const auto recorded = record_device_test(store_, config_->fencing.devices, result);
   if (!recorded) return {.accepted = false, .text = recorded.error()};
   tests_.apply();
   log(Severity::notice, "fence-device-tested", fmt::format("{}; recorded by {}", *recorded, by));
-  if (passed) outputs_.step(FenceDeviceBack{});
+  if (result.passed) outputs_.step(FenceDeviceBack{});
   return {.accepted = true, .text = *recorded};
 }
 

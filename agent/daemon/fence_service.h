@@ -39,7 +39,7 @@ class FenceService {
   }
   // Call about once a second, with the partner's recent report.
   void check_targets(const std::optional<PartnerView>& partner, const control::v1::NodeReport& report);
-  CommandReply record_test(const std::string& device, bool passed, const std::string& by);
+  CommandReply record_test(const DeviceTestResult& result, const std::string& by);
   CommandReply test(const std::string& device);
   void partner_changed();
   void compare_targets(const FenceTargets& partner) { monitor_.compare_targets(partner); }

@@ -1,9 +1,12 @@
 """A new pair whose BMCs show no identity, from the first start to its acceptance. The BMCs are ipmi_sim.
 
-usage: acceptance_test.py BUILD_FOLDER"""
+usage: acceptance_test.py BUILD_FOLDER [--more]
+
+  --more  instead: a BMC that only presses the power button, a reload during the test, and a stranger in a level"""
 
 import json
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
@@ -22,10 +25,13 @@ pid=$(cut -d' ' -f1 /var/lib/hapair/lock)
 kill "$pid"
 while [ -e "/proc/$pid" ]; do sleep 0.1; done
 """
-# A BMC that accepts "off", and whose power is that of a file.
+# A BMC whose power is a file. It fails "off" and then acts, or with /run/button accepts it and stays on.
 STRANGER = """#!/bin/sh
 case "$*" in
-  *"power off") echo off >/run/stranger; echo off >>/run/stranger-log ;;
+  *"power off") echo off >>/run/stranger-log
+    [ ! -e /run/button ] || exit 0
+    setsid -f sh -c 'sleep 2; echo off >/run/stranger' >/dev/null 2>&1
+    exit 1 ;;
   *"power on") echo on >/run/stranger ;;
   *"power status") echo "Chassis Power is $(cat /run/stranger 2>/dev/null || echo on)" ;;
   *) exit 1 ;;
@@ -45,12 +51,16 @@ def use_default_drills(_node, configuration):
     configuration["drills"] = {"partner_command": configuration["drills"]["partner_command"]}
 
 
-def set_program(pair, node, program):
+def change(pair, node, edit):
     path = Path(pair.world.layout.node(node.node, "etc/hapair/hapair.json"))
     configuration = json.loads(path.read_text())
-    configuration["fencing"]["devices"][0]["options"]["ipmitool_path"] = program
+    edit(configuration)
     path.write_text(json.dumps(configuration))
     pair.wait("the file is reloaded", lambda: node.run("hapair reload")[0] == 0)
+
+
+def set_program(pair, node, program):
+    change(pair, node, lambda config: config["fencing"]["devices"][0]["options"].update(ipmitool_path=program))
 
 
 def codes(node):
@@ -82,6 +92,52 @@ def test_a_stranger_fails_its_test(pair):
     expect(alpha.must("cat /run/stranger").strip() == "on", "the stranger is on again")
     expect(alpha.ask("status")["fence_health"][0]["unconfirmed"] and pair.fenced() == [], "the device stays unused")
     set_program(pair, alpha, "/usr/bin/ipmitool")
+
+
+def test_a_power_button_fails_its_test(pair):
+    alpha, _ = pair.nodes
+    alpha.must("touch /run/button")
+    change(pair, alpha, lambda config: config["fencing"]["devices"].pop())
+    status, said = alpha.run(ACCEPT, 300)
+    expect(status == 1 and "only press the power button" in said, f"the acceptance names the cause:\n{said}")
+    pair.wait_home()
+    expect(alpha.ask("status")["fence_health"][0]["unconfirmed"], "the device stays unused")
+
+
+def test_nothing_begins_unless_both_nodes_allow_it(pair):
+    alpha, _ = pair.nodes
+    change(pair, alpha, lambda config: config["drills"].update(allow=["planned"]))
+    status, said = alpha.run(ACCEPT, 300)
+    expect(status == 1 and "drills.allow on alpha" in said and pair.fenced() == [], f"it is refused at once: {said}")
+    change(pair, alpha, lambda config: config["drills"].pop("allow"))
+
+
+def test_a_result_holds_only_for_the_address_that_was_switched(pair):
+    alpha, _ = pair.nodes
+    pair.wait("the drill can start", lambda: alpha.run("hapair drill plan power-device")[0] == 0)
+    with ThreadPoolExecutor() as threads:
+        drill = threads.submit(alpha.run, "hapair drill run power-device --yes demo", 300)
+        pair.wait("beta is switched off", pair.fenced)
+        change(pair, alpha, lambda config: config["fencing"]["devices"][0]["options"].update(
+            ip="127.0.0.2", ipmitool_path="/usr/local/sbin/stranger"))
+        status, said = drill.result()
+    expect(status == 1 and "changed during its test" in said, f"the drill fails:\n{said}")
+    expect(alpha.ask("status")["fence_health"][0]["unconfirmed"], "the new address stays unused")
+
+
+def test_a_stranger_does_not_pass_with_its_level(pair):
+    alpha, _ = pair.nodes
+
+    def add_stranger(config):
+        power = config["fencing"]["devices"][0] | {"level": 1}
+        config["fencing"]["devices"] = [power | {"name": "second"}, power | {
+            "options": bmc.options_for("beta", "ipmi")}]
+    change(pair, alpha, add_stranger)
+    pair.wait("the drill can start", lambda: alpha.run("hapair drill plan power-device")[0] == 0)
+    status, said = alpha.run("hapair drill run power-device --yes demo", 300)
+    expect(status == 1 and "went off before second" in said, f"the drill fails:\n{said}")
+    expect(alpha.run("test -e /run/stranger-log")[0] == 1, "the stranger stays on")
+    pair.wait_home()
 
 
 def test_both_nodes_are_accepted(pair):
@@ -116,8 +172,12 @@ def test_a_new_mainboard_is_tested_again(pair):
 def main():
     with closing(NamespacePair(sys.argv[1], "ipmi", use_default_drills)) as pair:
         pair.start(lambda: prepare(pair))
-        for test in (test_an_untested_device_is_not_used, test_a_stranger_fails_its_test, test_both_nodes_are_accepted,
-                     test_a_new_mainboard_is_tested_again):
+        usual = (test_an_untested_device_is_not_used, test_a_stranger_fails_its_test,
+                 test_nothing_begins_unless_both_nodes_allow_it, test_both_nodes_are_accepted,
+                 test_a_new_mainboard_is_tested_again)
+        more = (test_a_result_holds_only_for_the_address_that_was_switched,
+                test_a_stranger_does_not_pass_with_its_level, test_a_power_button_fails_its_test)
+        for test in more if "--more" in sys.argv else usual:
             test(pair)
         pair.verify()
 

@@ -31,8 +31,7 @@ void tell(const CommandReply& answer, control::v1::Reply& reply) {
 }
 
 CommandReply test_fence(ControlHandler& handler, const control::v1::FenceTestRequest& request, const std::string& by) {
-  if (request.has_passed())
-    return handler.record_fence_test(printable_line(request.device(), 64), request.passed(), by);
+  if (request.has_passed()) return handler.record_fence_test(request, by);
   if (!request.power_off_follows()) return handler.test_fence(printable_line(request.device(), 64));
   handler.expect_power_off();
   return {.accepted = true, .text = "the next power-off is measured"};

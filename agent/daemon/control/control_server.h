@@ -58,7 +58,7 @@ class ControlHandler {
   virtual void expect_power_off() {}
   // Starts the fence device's status queries; status() has the results.
   virtual CommandReply test_fence(const std::string& /*device*/) { return {}; }
-  virtual CommandReply record_fence_test(const std::string& /*device*/, bool /*passed*/, const std::string& /*by*/) {
+  virtual CommandReply record_fence_test(const control::v1::FenceTestRequest& /*result*/, const std::string& /*by*/) {
     return {};
   }
   // Without a time, the watchdog counts as untested again.

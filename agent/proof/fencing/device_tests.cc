@@ -16,18 +16,29 @@ std::uint16_t own_machine_tag() {
   return std::max<std::uint16_t>(static_cast<std::uint16_t>(crc32c(std::as_bytes(std::span(identity)))), 1);
 }
 
+std::uint32_t tested_target(const FenceDeviceConfig& device) {
+  const std::string text = target_text(device);
+  return std::max<std::uint32_t>(crc32c(std::as_bytes(std::span(text))), 1);
+}
+
 std::expected<std::string, std::string> record_device_test(TrustStore& store,
                                                            std::span<const FenceDeviceConfig> devices,
-                                                           std::string_view name, bool passed) {
+                                                           const DeviceTestResult& result) {
+  const std::string& name = result.device;
   std::string names;
   for (const FenceDeviceConfig& device : devices) {
     if (!switches_power(device) || (!name.empty() && device.name != name)) continue;
-    store.set_tested(device, passed);
+    if (result.target != 0 && result.target != tested_target(device))
+      return std::unexpected(device.name + " was changed during its test; repeat the test");
+    store.set_tested(device, result.passed);
     append_item(names, device.name);
   }
   if (names.empty())
     return std::unexpected(fmt::format("fencing.devices has no power device{}{}", name.empty() ? "" : " named ", name));
-  return names + (passed ? ": counts as tested, so it is used to power the partner off" : ": counts as untested");
+  if (result.passed) return names + ": counts as tested, so it is used to power the partner off";
+  return names + (store.partner().tests_devices
+                      ? ": counts as untested, so it is used only if it shows the partner's identity"
+                      : ": counts as untested, but stays in use until the partner is upgraded");
 }
 
 bool DeviceTests::has_power_device() const {

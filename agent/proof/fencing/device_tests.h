@@ -6,7 +6,6 @@
 #include <expected>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "agent/proof/fencing/fence_monitor.h"
 
@@ -15,11 +14,18 @@ namespace hapair::agent {
 // What the partner's report says about its mainboard. Never 0.
 std::uint16_t own_machine_tag();
 
-// Records that the named power device, or each if `name` is empty, has passed its test, or no longer counts as tested.
+// A digest of target_text(). Never 0.
+std::uint32_t tested_target(const FenceDeviceConfig& device);
+
+struct DeviceTestResult {
+  std::string device;  // empty: every power device
+  bool passed = false;
+  std::uint32_t target = 0;  // tested_target() at the time of the test; 0: the device as it is configured now
+};
 // Returns a sentence for the operator.
 std::expected<std::string, std::string> record_device_test(TrustStore& store,
                                                            std::span<const FenceDeviceConfig> devices,
-                                                           std::string_view name, bool passed);
+                                                           const DeviceTestResult& result);
 
 class DeviceTests {
  public:

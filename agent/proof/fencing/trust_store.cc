@@ -40,6 +40,12 @@ std::string options_text(const FenceDeviceConfig& device) {
 
 }  // namespace
 
+// A new password does not make it another BMC.
+std::string target_text(const FenceDeviceConfig& device) {
+  const std::string target = type_of(device).target(device);
+  return target.empty() ? options_text(device) : target;
+}
+
 std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries) {
   std::vector<std::byte> bytes;
   append_raw(bytes, TrustHeader{.count = static_cast<std::uint32_t>(entries.size())});
@@ -93,10 +99,8 @@ ccm::Digest TrustStore::identity_of(const FenceDeviceConfig& device) const {
   return digest_of_text(partner_.text() + "\n" + options_text(device));
 }
 
-// A new password does not make it another BMC.
 TrustEntry TrustStore::target_entry(const FenceDeviceConfig& device) const {
-  const std::string target = type_of(device).target(device);
-  return get(digest_of_text("target\n" + (target.empty() ? options_text(device) : target)));
+  return get(digest_of_text("target\n" + target_text(device)));
 }
 
 TrustEntry TrustStore::get(const ccm::Digest& identity) const {

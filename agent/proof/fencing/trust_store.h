@@ -46,6 +46,9 @@ std::uint16_t stored_time(Duration time);
 std::vector<std::byte> encode_trust(const std::vector<TrustEntry>& entries);
 std::expected<std::vector<TrustEntry>, std::string> decode_trust(std::span<const std::byte> bytes);
 
+// What a test of the device holds for: its address and outlet, or else all of its options.
+std::string target_text(const FenceDeviceConfig& device);
+
 // The partner as it was last seen.
 struct KnownPartner {
   bool tests_devices = true;  // false for 0.5.0

@@ -134,7 +134,6 @@ std::expected<void, std::string> plan_own_part(const cli::Common& common, const 
                                                const PartOptions& options) {
   const auto lock = lock_acceptance(setting);
   if (!lock) return std::unexpected(lock.error());
-  if (const auto reached = partner_part(setting, false); !reached) return std::unexpected(reached.error());
   return plan_part(common, setting, options);
 }
 

@@ -71,12 +71,15 @@ Json own_part(const cli::Common& common, const Setting& setting, bool in_full) {
   const std::optional<Status> status = status_here(common, silence);
   part["node"] = setting.config.pair.node.text();
   part["running"] = running;
+  part["allow"] = setting.drills.allow;
   part["awaits_test"] = status && std::ranges::any_of(status->health().findings(), agent::awaits_acceptance);
   if (!in_full) return part;
   Json tested = part["hardware"] = inventory_of(setting.config);
   for (const char* untested : {"software", "disks"}) tested.erase(untested);
-  const std::string all =
-      cli::line_of(tested) + machine_identity() + read_file(common.config, kMaxPartBytes).value_or("");
+  Json config =
+      Json::parse(read_file(common.config, kMaxPartBytes).value_or(""), nullptr, false, /*ignore_comments=*/true);
+  if (config.is_object()) config.erase("drills");
+  const std::string all = cli::line_of(tested) + machine_identity() + cli::line_of(config);
   // Short, so that it tells nothing about a password in the file.
   part["machine"] = fmt::format("{:04x}", crc32c(std::as_bytes(std::span(all))) & 0xffffU);
   return part;
@@ -86,14 +89,14 @@ std::expected<Json, std::string> partner_part(const Setting& setting, bool in_fu
   const std::string partner = setting.config.pair.partner.text();
   const agent::ProcessResult result = agent::run_attached(
       on_partner(setting.drills, {"hapair", "drill", "part", in_full ? "describe" : "progress"}), kPartTimeout);
-  Json part = Json::parse(result.out, nullptr, false);
+  Json part = answer_in(result.out);
   if (result.succeeded() && is_part(part) && part["node"] == partner) return part;
   if (result.succeeded()) return std::unexpected("drills.partner_command does not reach " + partner);
   if (result.end == agent::ProcessResult::End::exited && result.code == static_cast<int>(cli::Exit::usage))
     return std::unexpected(partner + " has an older hapair; upgrade it first");
-  return std::unexpected(
-      fmt::format("{0} cannot run commands on {1}: {2}. On {0}, ssh root@{1} must work without a password",
-                  setting.config.pair.node.view(), partner, agent::objection_of(result, "ssh")));
+  return std::unexpected(fmt::format(
+      "{0} cannot run commands on {1}: {2}. On {0}, ssh root@{1} must work without a password",
+      setting.config.pair.node.view(), partner, agent::objection_of(result, setting.drills.partner_command.front())));
 }
 
 std::string site_of(const Json& one, const Json& other) {
@@ -112,6 +115,9 @@ std::expected<Fd, std::string> lock_acceptance(const Setting& setting) {
 
 std::expected<void, std::string> plan_part(const cli::Common& common, const Setting& setting,
                                            const PartOptions& options) {
+  const auto partner = partner_part(setting, false);
+  if (!partner) return std::unexpected(partner.error());
+  const Json allowed = partner->value("allow", Json::array());
   const PairView view = observe_pair(common, setting.drills);
   if (!view.here || !view.there) return std::unexpected("hapaird must run on both nodes: " + view.silence);
   Json part = load_part(setting);
@@ -119,6 +125,9 @@ std::expected<void, std::string> plan_part(const cli::Common& common, const Sett
   part["site"] = options.site;
   part["steps"] = Json::array();
   for (const AcceptanceStep& step : acceptance_steps(setting.config, view)) {
+    if (!step.fault.empty() && std::find(allowed.begin(), allowed.end(), step.fault) == allowed.end())
+      return std::unexpected(
+          fmt::format("add {} to drills.allow on {}", step.fault, setting.config.pair.partner.view()));
     const auto kept = std::find_if(earlier.begin(), earlier.end(), [&](const Json& each) {
       return each["name"] == step.name && each["state"] == "passed" && !step.overdue;
     });

@@ -14,7 +14,8 @@
 
 namespace hapair::drills {
 
-// The stored members, with "node", "running" and "awaits_test". `in_full` adds "hardware", and its digest "machine".
+// The stored members, with "node", "running", "allow" and "awaits_test". `in_full` adds "hardware", and its digest
+// "machine".
 cli::Json own_part(const cli::Common& common, const Setting& setting, bool in_full);
 std::expected<cli::Json, std::string> partner_part(const Setting& setting, bool in_full);
 // Of two full parts, in either order.

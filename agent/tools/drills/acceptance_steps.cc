@@ -121,7 +121,7 @@ bool has_unconfirmed_device(const Status& status) {
   return std::ranges::any_of(status.fence_health(), &FenceDeviceStatus::unconfirmed);
 }
 
-// Each drill tests one level of devices.
+// Each drill tests one device.
 StepResult test_power_devices(const std::string& /*subject*/, const StepContext& context) {
   std::string sentences;
   std::string silence;
@@ -156,12 +156,12 @@ std::vector<AcceptanceStep> acceptance_steps(const agent::AgentConfig& config, c
   }
   const bool leased = config.arbiter == agent::ArbiterKind::mailbox || config.arbiter == agent::ArbiterKind::corosync;
   if (const auto& ccm = view.there->ccm(); leased && ccm.has_watchdog() && !ccm.watchdog().container())
-    steps.push_back({"watchdog", "watchdog", test_by_drill, ccm.watchdog().untested()});
+    steps.push_back({"watchdog", "watchdog", test_by_drill, ccm.watchdog().untested(), "watchdog"});
   if (std::ranges::any_of(config.fencing.devices, agent::switches_power)) {
     steps.push_back({"power devices", "", test_power_devices, has_unconfirmed_device(*view.here)});
-    steps.push_back({"power loss", "power-off", test_by_drill});
+    steps.push_back({"power loss", "power-off", test_by_drill, false, "power-off"});
   } else if (partner_has_pool) {
-    steps.push_back({"planned takeover", "planned", test_by_drill});
+    steps.push_back({"planned takeover", "planned", test_by_drill, false, "planned"});
   }
   return steps;
 }

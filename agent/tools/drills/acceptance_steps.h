@@ -23,6 +23,7 @@ struct AcceptanceStep {
   std::string subject{};  // a link, pool or drill
   StepResult (*test)(const std::string& subject, const StepContext& context) = nullptr;
   bool overdue = false;  // hapaird has no result for the device, so an earlier one does not count
+  std::string fault{};   // what the partner must allow
 };
 
 // Both nodes have answered. The steps that interrupt nothing come first.

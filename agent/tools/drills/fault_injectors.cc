@@ -337,6 +337,9 @@ std::expected<std::unique_ptr<FaultInjector>, std::string> injector_on_partner(c
                     "\"inject\": [...], \"undo\": [...]}}",
                     fault.name));
   }
+  // hapaird must not start again while a slow device may still cut the power.
+  if (fault.name == "power-device" && place.drills.longest < std::chrono::minutes(2))
+    return std::unexpected(std::string("it needs drills.longest_ms of at least 120000"));
   if (fault.name == "power-device") return hand_over_injector(place);
   if (fault.place == Place::observer && fault.pools == Pools::taken) return power_button_blocker();
   if (fault.place == Place::observer) return std::make_unique<NullInjector>();

@@ -127,8 +127,8 @@ class Guardian {
       return end("failed");
     }
     // Injecting can be slow, for example filling a large memory, so restart the time limit now. For a fault that moves
-    // pools, the limit still counts from the start of the injection.
-    if (fault_->pools == Pools::stay) until_ = clock_.now() + longest_;
+    // pools, the limit still counts from the start of the injection, unless that only prepares the fault.
+    if (fault_->pools == Pools::stay || fault_->name == "power-device") until_ = clock_.now() + longest_;
     Json answer{{"done_ns", ns_of(clock_.now())}};
     if (const auto fed = injector_->last_feed()) answer["last_feed_ns"] = ns_of(*fed);
     say(answer);

@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "agent/config/fence_type.h"
+#include "agent/proof/fencing/device_tests.h"
 #include "ccm/base/enum_text.h"
-#include "ccm/base/join.h"
 #include "heartbeat/verdict.h"
 
 namespace hapair::drills {
@@ -21,8 +21,10 @@ std::vector<agent::FenceDeviceConfig> devices_to_test(const agent::FencingConfig
   std::vector<agent::FenceDeviceConfig> devices;
   std::ranges::copy_if(fencing.devices, std::back_inserter(devices), agent::switches_power);
   if (devices.empty()) return devices;
-  const int level = std::ranges::min_element(devices, {}, rank)->level;
-  std::erase_if(devices, [level](const agent::FenceDeviceConfig& device) { return device.level != level; });
+  const agent::FenceDeviceConfig tested = *std::ranges::min_element(devices, {}, rank);
+  std::erase_if(devices,
+                [&tested](const auto& each) { return each.level != tested.level || each.name == tested.name; });
+  devices.push_back(tested);
   return devices;
 }
 
@@ -30,10 +32,8 @@ PowerDeviceTest::PowerDeviceTest(const cli::Common& common, const agent::AgentCo
     : common_(common),
       partner_(config.pair.partner.text()),
       boot_id_(before.there->ccm().boot_id()),
-      off_time_(config.fencing.off_time) {
-  for (const agent::FenceDeviceConfig& device : devices_to_test(config.fencing, *before.here))
-    devices_.push_back(device.name);
-}
+      off_time_(config.fencing.off_time),
+      device_(devices_to_test(config.fencing, *before.here).back()) {}
 
 void PowerDeviceTest::watch(Instant from, Instant /*until*/, const std::function<Instant()>& pump) {
   constexpr Duration kWatch = std::chrono::seconds(3);
@@ -46,36 +46,37 @@ void PowerDeviceTest::watch(Instant from, Instant /*until*/, const std::function
                            : fmt::format(
                                  "{} kept running after {} read \"off\", so that is not used. It may control "
                                  "another machine, which was off for a moment; check its address and outlet",
-                                 partner_, joined(devices_, " and "));
-  if (!fell_silent_) store(false);
+                                 partner_, device_.name);
+  if (!fell_silent_) std::ignore = store(false);
 }
 
 bool PowerDeviceTest::record(const PairView& view) {
-  if (!fell_silent_ || passed_) return true;
+  if (!fell_silent_) return true;
   // hapaird forgets its tests when it first sees another machine, so it must have seen this one.
   if (!view.here || !view.there || view.here->partner_status().verdict() != heartbeat::Verdict::alive) return false;
-  const std::string names = joined(devices_, " and ");
   if (view.there->ccm().boot_id() == boot_id_) {
     sentence_ =
         fmt::format("{} fell silent, but is back without a reboot, so {} is not used; it may power a network switch",
-                    partner_, names);
+                    partner_, device_.name);
     fell_silent_ = false;
-    store(false);
+    std::ignore = store(false);
     return true;
   }
-  passed_ = store(true);
-  sentence_ = passed_ ? fmt::format("{} switched {} off and on", names, partner_) : "hapaird did not record the result";
-  return passed_;
+  const auto stored = store(true);
+  passed_ = stored.has_value();
+  sentence_ = stored ? fmt::format("{} switched {} off and on", device_.name, partner_) : stored.error();
+  fell_silent_ = false;
+  return true;
 }
 
-bool PowerDeviceTest::store(bool passed) {
-  return std::ranges::all_of(devices_, [&](const std::string& name) {
-    control::v1::Request request;
-    request.mutable_fence_test()->set_device(name);
-    request.mutable_fence_test()->set_passed(passed);
-    const auto reply = cli::ask(common_, request);
-    return reply && reply->command().accepted();
-  });
+std::expected<void, std::string> PowerDeviceTest::store(bool passed) {
+  control::v1::Request request;
+  request.mutable_fence_test()->set_device(device_.name);
+  request.mutable_fence_test()->set_passed(passed);
+  request.mutable_fence_test()->set_target(agent::tested_target(device_));
+  const auto reply = cli::ask(common_, request);
+  if (reply && reply->command().accepted()) return {};
+  return std::unexpected(reply ? reply->command().reason() : reply.error().text);
 }
 
 }  // namespace hapair::drills

@@ -1,4 +1,4 @@
-// Tests that a level of power devices controls the partner: that falls silent, and comes back with a new boot ID.
+// Tests that a power device controls the partner: that falls silent, and comes back with a new boot ID.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace hapair::drills {
 
-// The first level with an unconfirmed device, or else the first with a power device. Empty if there is none.
+// The level of the first unconfirmed power device, or else of the first one. That device comes last: it is switched
+// while the others are off, so that it alone decides. Empty if there is no power device.
 std::vector<agent::FenceDeviceConfig> devices_to_test(const agent::FencingConfig& fencing, const Status& here);
 
 class PowerDeviceTest final : public DeviceTest {
@@ -16,23 +17,23 @@ class PowerDeviceTest final : public DeviceTest {
   // `before` is the pair before the fault. The references outlive this.
   PowerDeviceTest(const cli::Common& common, const agent::AgentConfig& config, const PairView& before);
 
-  // `from` is when the devices read "off".
+  // `from` is when the device read "off".
   void watch(Instant from, Instant until, const std::function<Instant()>& pump) override;
   bool record(const PairView& view) override;
   [[nodiscard]] std::string sentence() const override { return sentence_; }
   void add_result(cli::Json& drill) const override { drill["power_device"] = {{"ok", passed_}, {"text", sentence_}}; }
 
  private:
-  bool store(bool passed);
+  std::expected<void, std::string> store(bool passed);
 
   const cli::Common& common_;
   std::string partner_;
   std::string boot_id_;
   Duration off_time_;
-  std::vector<std::string> devices_;
+  agent::FenceDeviceConfig device_;
   bool fell_silent_ = false;
   bool passed_ = false;
-  std::string sentence_ = "the power was not cut";
+  std::string sentence_ = "the device did not read \"off\"";
 };
 
 }  // namespace hapair::drills

@@ -133,6 +133,10 @@ void check_takeover(const Fault& fault, const agent::AgentConfig& config, const 
         watchdog.state() == ccm::WatchdogState::armed && !watchdog.container(),
         fmt::format("{} has no armed hardware watchdog; see hapair status --verbose there", partner));
   }
+  if (fault.name == "power-device") {
+    add(points, "there is a power device", std::ranges::any_of(config.fencing.devices, agent::switches_power),
+        "fencing.devices has no power device");
+  }
   // These also test a device, which needs no pool.
   if (fault.name != "power-off" && fault.name != "watchdog" && fault.name != "power-device") {
     add(points, fmt::format("{} has a pool to take over", partner),

@@ -9,6 +9,7 @@
 #include <iostream>
 #include <utility>
 
+#include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/tools/render/answer.h"
 
@@ -85,6 +86,8 @@ std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vecto
   return words;
 }
 
+Json answer_in(const std::string& output) { return Json::parse(agent::last_line(output), nullptr, false); }
+
 std::optional<Status> status_here(const Common& common, std::string& silence) {
   control::v1::Request request;
   request.mutable_status();
@@ -98,7 +101,7 @@ PairView observe_pair(const Common& common, const agent::DrillConfig& drills) {
   PairView view;
   view.here = status_here(common, view.silence);
   const auto ran = agent::run_attached(on_partner(drills, {"hapair", "status", "--json"}), kPartnerTimeout);
-  const Json there = Json::parse(ran.out, nullptr, false);
+  const Json there = answer_in(ran.out);
   view.there = status_in(there);
   if (view.here && !view.there) {
     using End = agent::ProcessResult::End;

@@ -11,6 +11,7 @@
 #include "agent/tools/client/contact.h"
 #include "agent/tools/drills/catalogue.h"
 #include "agent/tools/drills/readiness.h"
+#include "agent/tools/render/json.h"
 
 namespace hapair::drills {
 
@@ -32,6 +33,8 @@ std::expected<void, cli::Failure> confirm_pair(const cli::Common& common, const 
 std::vector<std::string> on_this_node(const cli::Common& common, std::vector<std::string> words);
 // The command that runs `words` on the partner.
 std::vector<std::string> on_partner(const agent::DrillConfig& drills, std::vector<std::string> words);
+// The JSON in the last line of such a command's output, which may begin with a login banner.
+cli::Json answer_in(const std::string& output);
 // Returns hapaird's status. If it does not answer, returns nothing and sets `silence` to the reason.
 std::optional<Status> status_here(const cli::Common& common, std::string& silence);
 PairView observe_pair(const cli::Common& common, const agent::DrillConfig& drills);

@@ -27,7 +27,7 @@ Recorded record_without_daemon(const Common& common, const std::string& name, bo
   const auto open = [&] {
     return std::make_unique<agent::TrustStore>(loop.get(), config->state_dir, config->pair.partner, print_error);
   };
-  Recorded recorded = agent::record_device_test(*open(), config->fencing.devices, name, passed);
+  Recorded recorded = agent::record_device_test(*open(), config->fencing.devices, {name, passed});
   const auto stored = open();
   for (const agent::FenceDeviceConfig& device : config->fencing.devices) {
     if (agent::switches_power(device) && (name.empty() || device.name == name) && stored->tested(device) != passed)
