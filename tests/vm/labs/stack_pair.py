@@ -248,7 +248,7 @@ class StackPair:
             expect(lost == "0", f"{name}: {count} writes were acknowledged, and {lost} are lost")
         # The client shares its root image with the servers, so it has an idle NFS server too.
         lines = without_read_ahead(self.lab.client.run(
-            "dmesg | grep -v NFSD: | grep -Ei 'I/O error|error, dev nvme|lost .* locks|reclaim|stale'")[1])
+            "dmesg --kernel | grep -v NFSD: | grep -Ei 'I/O error|error, dev nvme|lost .* locks|reclaim|stale'")[1])
         # Multipath repeats what has failed on one path.
         paths = self.lab.client.run("ls /sys/block/dm-*/slaves 2>/dev/null | grep ^sd")[1].split() + self.removed_disks
         complaints = "\n".join(line for line in lines.splitlines() if not any(f"dev {path}," in line for path in paths))
