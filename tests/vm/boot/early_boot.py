@@ -313,7 +313,7 @@ def check_lib64(root, archive, how):
     root.run("mv", usual, "/usr/lib64/libibverbs")
     make_initramfs(root, archive, how)
     root.run("mv", "/usr/lib64/libibverbs", usual)
-    if not any(name.startswith("usr/lib64/libibverbs/librxe-") for name in holds(archive)):
+    if not any(name.startswith("usr/lib64/libibverbs/librxe-") for name in holds(root, archive)):
         raise MachineError(f"{how} made an initramfs without the provider in /usr/lib64")
 
 

@@ -5,7 +5,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import time
 from contextlib import suppress
 
@@ -178,7 +177,7 @@ def make_initramfs(root, into, how):
     return said
 
 
-def holds(archive):
+def holds(root, archive):
     """Names in an initramfs."""
-    return subprocess.run(["sh", "-c", f"zstd -dcq '{archive}' | cpio -t --quiet"], check=True, capture_output=True,
-                          text=True).stdout.split()
+    shutil.copy(archive, root.path("/tmp/listed"))
+    return root.run("sh", "-ec", "lsinitramfs /tmp/listed; rm /tmp/listed").split()
