@@ -96,6 +96,8 @@ class LocalPair:
     def start(self, *programs, nodes=NODES):
         for program in programs or ("ccmd", "hapaird"):
             for node in nodes:
+                if program == "hapaird" and '"fencing"' in self.config(node).read_text():
+                    self.hapair(node, "fence", "accept")
                 self.processes[node, program] = subprocess.Popen(
                     ["setpriv", "--pdeathsig", "KILL", *self.commands[program], "--config", self.config(node)],
                     env=self.environment(node), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

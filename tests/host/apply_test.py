@@ -363,6 +363,7 @@ class Replacement(Servers):
         self.assertIn("this file describes beta", self.pair.run("alpha", "hapair", "check").stderr)
         self.assertIn("--partner-fence", self.hapair("beta", "join", status=1).stderr)
         self.hapair("beta", "join", "--partner-fence", f"{self.pair.folder}/fence_test ip=10.0.0.12")
+        self.pair.shell("beta", "hapair fence accept")
         self.assert_applied("alpha")
 
     def test_a_survivor_that_serves_needs_no_proof_by_power(self):

@@ -84,6 +84,9 @@ class Pair:
         self.build = os.path.abspath(build)
         self.near = near
         self.folder = tempfile.mkdtemp(prefix="hapair-iwarp-", dir="/dev/shm" if in_memory else memory_folder())
+        # Removes the folder when its input closes, which also happens if the test is killed with all its children.
+        self.remover = subprocess.Popen(["setsid", "--fork", "sh", "-c", 'cat; rm -rf -- "$0"', self.folder], stdin=subprocess.PIPE,
+                                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.holders = {place: NewNamespace(mounts=True) for place in (*NODES, "hub")}
         self.running = {}
         # Where resource agents keep what they run: each node's is its own.
@@ -161,7 +164,8 @@ class Pair:
 
     def ports_of(self, node):
         answer = self.hapair(node, "rails", "--json")
-        return json.loads(answer.stdout)["ports"] if answer.returncode == 0 else []
+        ports = json.loads(answer.stdout)["ports"] if answer.returncode == 0 else []
+        return [port for port in ports if port["client"] != "hapair-relay"]
 
     def signal(self, node, program, number):
         process = self.running[node, program]
@@ -218,3 +222,4 @@ class Pair:
             cable.wire.stdin.close()
             cable.wire.stdout.close()
         shutil.rmtree(self.folder, ignore_errors=True)
+        self.remover.communicate()

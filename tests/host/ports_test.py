@@ -213,7 +213,8 @@ class MirrorOverTwoRails(Mirrored):
         process.communicate(timeout=30)
         self.assertEqual(process.returncode, 1)
         with open(self.pair.path("alpha-receive.log"), encoding="utf-8") as log:
-            self.assertIn("allowed now: 4096 to 268435456 bytes", log.read())
+            # hapaird's relay has one page while it is open.
+            self.assertRegex(log.read(), f"allowed now: 4096 to ({256 << 20}|{(256 << 20) - 4096}) bytes")
 
     def test_storage_software_in_c_exchanges_messages_and_writes(self):
         def play(node, role):

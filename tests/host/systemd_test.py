@@ -67,6 +67,7 @@ class UnderSystemd(unittest.TestCase):
             self.systemd.unit("hapair-pools.target", shipped.read())
         self.systemd.unit("thing.service", THING)
         self.systemd.start()
+        self.hapair("fence", "accept").check_returncode()
 
     def write(self, name, text, mode):
         path = os.path.join(self.folder, name)

@@ -64,7 +64,9 @@ TEST(CombinedSeeds, DrawEveryFeature) {
                                   "action=reboot",
                                   "watchdog",
                                   "mailbox-disk",
-                                  "network"};
+                                  "network",
+                                  "wrong-power-device",
+                                  "dead-watchdog"};
   EXPECT_EQ(drawn, all);
 }
 

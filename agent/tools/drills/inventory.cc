@@ -31,7 +31,7 @@ std::string dmi(const char* name) { return or_unknown(value_in(std::string("/sys
 std::string own_bmc_model() {
   std::istringstream lines(agent::run_to_end(agent::own_bmc_call("/usr/bin/ipmitool", {"mc", "info"})).out);
   std::map<std::string, std::string> values;
-  for (std::string label, value; std::getline(lines, value);) {
+  for (std::string value; std::getline(lines, value);) {
     const std::size_t colon = value.find(" : ");
     if (colon == std::string::npos) continue;
     values[value.substr(0, value.find_last_not_of(' ', colon) + 1)] = value.substr(colon + 3);

@@ -43,7 +43,8 @@ def apt_options():
 
 
 def kernel_version():
-    return re.search(r"Depends: linux-image-(\S+)", output("apt-cache", *apt_options(), "depends", "linux-image-amd64"))[1]
+    dependencies = output("apt-cache", *apt_options(), "depends", "linux-image-amd64")
+    return re.search(r"Depends: linux-image-(\S+)", dependencies)[1]
 
 
 def unpack(package, folder):

@@ -21,7 +21,8 @@ PROGRAMS = {"usr/sbin/ccmd": "ccm/daemon", "usr/sbin/hapaird": "agent/daemon", "
 
 def upgrade(server):
     before = server.must("hapair version", LONG_S)
-    server.must("cp -a --remove-destination /root/current/usr / && hapair restart && { hapair fence accept || :; }", LONG_S)
+    server.must("cp -a --remove-destination /root/current/usr / && hapair restart && { hapair fence accept || :; }",
+                LONG_S)
     expect(server.must("hapair version", LONG_S) != before, f"{server.node} has left {before.split()[1]}")
 
 
