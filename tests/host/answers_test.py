@@ -66,7 +66,8 @@ class EachAnswer(WithAPair):
     def test_about_clients_names_the_agents_of_both_nodes(self):
         def seen():
             nodes = json.loads(self.pair.hapair("alpha", "clients", "--json").stdout)["nodes"]
-            return [[node["node"], [(client["name"], client["beats"]) for client in node["clients"]]] for node in nodes]
+            return [[node["node"], [(client["name"], client["beats"]) for client in node["clients"] if client["name"] != "hapair-relay"]]
+                    for node in nodes]
         self.pair.wait_until(lambda: seen() == [["alpha", [("hapaird", True)]], ["beta", [("hapaird", True)]]], "both agents beat")
         self.pair.signal("beta", "hapaird", signal.SIGSTOP)
         try:

@@ -67,6 +67,7 @@ def check_reservations(machine, resources, pool, disk):
         return "/dev/" + machine.must(found).strip()
 
     def status(command):
+        wait("the session is logged in", lambda: machine.holds(f"sg_inq {command.split()[-1]}"), 60)
         machine.run(f"sg_turs --number=3 {command.split()[-1]}", LONG_S)  # takes the unit attentions
         return machine.run(command, LONG_S)[0]
 
