@@ -19,6 +19,18 @@ bool is_scsi_disk(const BlockDevice& device) {
   return std::ranges::all_of(device.members(), is_scsi_disk);
 }
 
+// With the kernel's own multipathing, the namespace belongs to a subsystem, and otherwise to one controller.
+std::set<std::string> nvme_host_ids(const BlockDevice& device) {
+  std::set<std::string> ids;
+  if (!device.kernel_name().starts_with("nvme") || device.attribute("nsid").empty()) return ids;
+  const std::string parent = "/sys/block/" + device.kernel_name() + "/device/";
+  for (const char* pattern : {"hostid", "nvme*/hostid"}) {
+    for (const std::string& file : paths_matching(parent + pattern)) ids.insert(value_in(file));
+  }
+  ids.erase("");
+  return ids;
+}
+
 bool is_assembled_array(const BlockDevice& device) {
   const std::string state = device.attribute("md/array_state");
   return !state.empty() && state != "clear" && state != "inactive";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,12 @@ namespace hapair::agent {
 
 // Also true for a multipath map of SCSI disks.
 bool is_scsi_disk(const BlockDevice& device);
+// The host IDs of the controllers of a namespace of NVMe over Fabrics. Empty for any other device.
+std::set<std::string> nvme_host_ids(const BlockDevice& device);
+// It is of a kind that hapair can reserve, if the disk supports that.
+inline bool is_reservable_disk(const BlockDevice& device) {
+  return is_scsi_disk(device) || !nvme_host_ids(device).empty();
+}
 bool is_assembled_array(const BlockDevice& device);
 // False for a SCSI path that is blocked or offline. A command to it would wait for its recovery.
 bool accepts_commands(const BlockDevice& device);

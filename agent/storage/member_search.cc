@@ -52,7 +52,7 @@ std::expected<std::vector<Signature>, std::string> MemberSearch::scan() const {
   const std::size_t options = words.size();
   for (const BlockDevice& device : BlockDevice::all()) {
     const BlockDevice disk = partitioned_disk(device).value_or(device);
-    if ((is_scsi_disk(disk) || (scope == DiskScope::all && is_other_disk(disk))) && !multipath_map_of(disk))
+    if ((is_reservable_disk(disk) || (scope == DiskScope::all && is_other_disk(disk))) && !multipath_map_of(disk))
       words.push_back(device.display_name());
   }
   if (words.size() == options) return {};

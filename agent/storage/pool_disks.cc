@@ -28,7 +28,7 @@ class DiskCollector {
     const std::optional<BlockDevice> partitioned = partitioned_disk(device);
     const BlockDevice whole = partitioned.value_or(device);
     if (is_volume_of_a_layer(whole)) return;
-    if (is_scsi_disk(whole)) {
+    if (is_reservable_disk(whole)) {
       used_.push_back(device);
       const BlockDevice disk = multipath_map_of(whole).value_or(whole);
       if (std::ranges::count(disks_, disk) == 0) disks_.push_back(disk);

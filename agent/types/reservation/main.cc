@@ -1,4 +1,4 @@
-// hapair-reserve: takes, monitors and releases a pool's SCSI-3 persistent reservations. hapaird runs it like an
+// hapair-reserve: takes, monitors and releases a pool's SCSI-3 or NVMe reservations. hapaird runs it like an
 // external agent, so that a hung disk blocks only this program.
 #include <poll.h>
 #include <unistd.h>
@@ -15,8 +15,10 @@
 #include <utility>
 #include <vector>
 
+#include "agent/storage/disk_layers.h"
 #include "agent/types/reservation/new_disk_watch.h"
 #include "agent/types/reservation/new_path.h"
+#include "agent/types/reservation/nvme_disk.h"
 #include "agent/types/reservation/pool_reservations.h"
 #include "agent/types/reservation/scsi_disk.h"
 #include "agent/types/reservation/storage_key.h"
@@ -108,18 +110,24 @@ ReserveAnswer preempt_until_input_ends(PoolReservations& reservations, const std
   });
 }
 
+std::unique_ptr<ReservableDisk> open_disk(const std::string& name, const Arguments& given) {
+  if (auto device = BlockDevice::at(name); device && !nvme_host_ids(*device).empty())
+    return std::make_unique<NvmeDisk>(name, std::move(*device));
+  return std::make_unique<ScsiDisk>(name, std::chrono::milliseconds(given.command_timeout_ms), given.run_dir);
+}
+
 // The probe needs no key, because it runs before the pair has one.
 ReserveAnswer probe(const Arguments& given) {
   const PoolDisks found = find_pool_disks(given.follow, kSearchTimeout);
   if (!found.gap.empty()) return {kReserveFailed, found.gap};
   for (const std::string& name : found.disks) {
-    ScsiDisk disk(name, std::chrono::milliseconds(given.command_timeout_ms));
-    const auto disk_state = disk.read();
+    const std::unique_ptr<ReservableDisk> disk = open_disk(name, given);
+    const auto disk_state = disk->read();
     if (!disk_state) return {kReserveFailed, disk_state.error().text};
     if (!disk_state->keys.empty())
-      return {kReserveFailed, name + " already has a registration (sg_persist --read-keys)"};
+      return {kReserveFailed, name + " already has a registration (sg_persist --read-keys, or nvme resv-report --eds)"};
     // tgt fails this test. It also forgets a registration at each login, and cannot abort commands.
-    const auto persists = disk.persists();
+    const auto persists = disk->persists();
     if (!persists) return {kReserveFailed, persists.error().text};
     if (!*persists) return {kReserveFailed, name + " does not keep reservations through a power loss"};
   }
@@ -135,11 +143,7 @@ ReserveAnswer run(const Arguments& given, const Order& order) {
   // A monitor gets a shorter limit for the disk search, so that it finishes within its own timeout.
   const Duration wait_limit = given.register_paths ? kMonitorSearchTimeout : kSearchTimeout;
   PoolReservations reservations(
-      {.open =
-           [&given](const std::string& name) {
-             return std::make_unique<ScsiDisk>(name, std::chrono::milliseconds(given.command_timeout_ms),
-                                               given.run_dir);
-           },
+      {.open = [&given](const std::string& name) { return open_disk(name, given); },
        .find = [wait_limit](const std::vector<std::string>& storage) { return find_pool_disks(storage, wait_limit); },
        .pause = [until = SystemClock().now() +
                          kDiskWait] { return SystemClock().now() < until && ::sleep(kSearchAgainS) == 0; },
@@ -188,7 +192,7 @@ void add_options(arguments::Command app, Arguments& given) {
 int main(int argc, char** argv) {
   using namespace hapair::agent;
   hapair::arguments::Parser parser{
-      "hapair-reserve: manages a pool's SCSI-3 persistent reservations; run by hapaird\n"
+      "hapair-reserve: manages a pool's SCSI-3 or NVMe reservations; run by hapaird\n"
       "exit status: 0 success, 1 failed, 64 usage error; monitor: 7 not held, 190 held but degraded;\n"
       "fence: 3 result unknown, 2 (with action=status on standard input) the partner's writes are blocked",
       "hapair-reserve"};

@@ -28,6 +28,8 @@ struct DiskReservations {
   std::vector<ReservationKey> keys;  // one for each registered path of any node
   std::optional<Reservation> reservation;
   std::uint32_t generation = 0;  // counts registrations and preemptions
+  bool is_nvme = false;
+  std::optional<ReservationKey> key_of_this_host{};  // NVMe only
 
   [[nodiscard]] std::size_t count(ReservationKey key) const;
 };

@@ -1,5 +1,5 @@
-// The registrations and reservation of one shared disk, over all of this node's paths. scsi_disk.h implements it with
-// the kernel, and the tests with a disk in memory.
+// The registrations and reservation of one shared disk, over all of this node's paths. scsi_disk.h and nvme_disk.h
+// implement it with the kernel, and the tests with a disk in memory.
 #pragma once
 
 #include <cstddef>
@@ -45,6 +45,8 @@ class ReservableDisk {
   virtual std::expected<void, DiskProblem> send(std::size_t path, const ReserveOut& command) = 0;
   // Sends a write that changes no data. A reservation rejects it with a conflict.
   virtual std::expected<void, DiskProblem> try_write(std::size_t path) = 0;
+  // Whether the disk keeps reservations through a loss of power.
+  virtual std::expected<bool, DiskProblem> persists() { return false; }
   // The maker, model and firmware.
   [[nodiscard]] virtual std::string model() const = 0;
   // Suspends this node's reads and writes, but not reservation commands. The pause outlasts this process.

@@ -34,9 +34,7 @@ class ScsiDisk final : public ReservableDisk {
   [[nodiscard]] TestedPaths tested() const override;
   void set_tested(const TestedPaths& tested) override;
   std::expected<std::string, std::string> refresh() override;
-
-  // Whether the disk keeps reservations through a loss of power.
-  std::expected<bool, DiskProblem> persists();
+  std::expected<bool, DiskProblem> persists() override;
 
  private:
   struct Path {

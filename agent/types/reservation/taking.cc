@@ -55,6 +55,11 @@ std::string holder_text(const DiskReservations& disk_state, const Keyring& keys)
 
 std::string refusal(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys) {
   const auto foreign = [&keys](ReservationKey key) { return keys.owner_of(key) == KeyOwner::foreign; };
+  // The disk could not tell the nodes apart, so a preemption would block neither.
+  if (disk_state.key_of_this_host && keys.owner_of(*disk_state.key_of_this_host) == KeyOwner::partner) {
+    return disk + ": both nodes have the same NVMe host ID; nothing was changed. Put a new one from uuidgen into " +
+           "/etc/nvme/hostid on this node, and connect again";
+  }
   std::string found;
   if (const auto key = std::ranges::find_if(disk_state.keys, foreign); key != disk_state.keys.end()) {
     found = "is registered under " + keys.title_of(*key);
@@ -64,9 +69,12 @@ std::string refusal(const std::string& disk, const DiskReservations& disk_state,
     found = "is reserved under " + keys.title_of(disk_state.reservation->holder);
   }
   if (found.empty()) return "";
+  const std::string clear =
+      disk_state.is_nvme ? "nvme resv-register --nrkey=1 " + disk + "; nvme resv-release --crkey=1 --rrela=1 " + disk
+                         : "sg_persist --out --register-ignore --param-sark=1 " + disk +
+                               "; sg_persist --out --clear --param-rk=1 " + disk;
   return disk + ": " + found +
-         "; nothing was changed. Find out who uses this disk. If it is unused, clear it: sg_persist --out " +
-         "--register-ignore --param-sark=1 " + disk + "; sg_persist --out --clear --param-rk=1 " + disk;
+         "; nothing was changed. Find out who uses this disk. If it is unused, clear it: " + clear;
 }
 
 TakingStep next_step(const std::string& disk, const DiskReservations& disk_state, const Keyring& keys) {

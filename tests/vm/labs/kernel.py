@@ -5,26 +5,31 @@ import os
 import shutil
 from pathlib import Path
 
-from vm.labs.release import CHROOT, ROOT, cache, kernel_version, output, quietly, run_in_chroot, unpack
+from vm.labs.release import CHROOT, ROOT, SUITE, cache, kernel_version, output, quietly, run_in_chroot, unpack
 
 __all__ = ["ROOT", "Kernel", "cache", "output", "quietly"]
 
 
 class Kernel:
+    suite = SUITE
+
     def __init__(self):
         """Fetches and unpacks it where it is not there yet."""
-        self.version = kernel_version()
+        self.version = kernel_version(self.suite)
         self.folder = os.path.join(cache(), f"kernel-{self.version}")
         self.image = os.path.join(self.folder, "boot", f"vmlinuz-{self.version}")
         self.modules = os.path.join(self.folder, "lib", "modules", self.version)
         if not os.path.exists(os.path.join(self.modules, "modules.dep")):
             partial = Path(self.folder + ".partial")
             shutil.rmtree(partial, ignore_errors=True)
-            unpack(f"linux-image-{self.version}", partial)
+            self.unpack_into(partial)
             if not (partial / "lib").exists():
                 (partial / "lib").symlink_to("usr/lib")
             quietly("depmod", "-b", str(partial), self.version)
             partial.rename(self.folder)
+
+    def unpack_into(self, folder):
+        unpack(f"linux-image-{self.version}", folder, self.suite)
 
     def add_modules(self, module, package, script):
         """Unless the kernel has `module`, unpacks the package in the release's chroot, and runs `script` in that folder

@@ -11,6 +11,7 @@ from vm.labs.machine import NODES, Machine
 
 class Lab:
     more_modules = ()
+    kernel_class = Kernel
 
     def __init__(self, folder, owned=False):
         self.folder = folder
@@ -20,7 +21,7 @@ class Lab:
     def up(self, fabrics, programs=(), files=None):
         """`fabrics`: of alpha and of beta. Seconds until both were ready."""
         began = time.monotonic()
-        kernel = Kernel()
+        kernel = self.kernel_class()
         if "siw" in fabrics:
             kernel.build_siw()
         for machine in self.machines.values():

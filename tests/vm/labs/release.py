@@ -28,28 +28,28 @@ def quietly(*command, **options):
         raise RuntimeError(f"{' '.join(command)} failed with {done.returncode}:\n{done.stdout[-3000:]}")
 
 
-def apt_options():
+def apt_options(suite=SUITE):
     """apt gets a source list of its own, so the host's stays as it is. The lists are fetched once."""
-    folder = Path(cache(), f"apt-{SUITE}")
+    folder = Path(cache(), f"apt-{suite}")
     options = ["-q", "-o", f"Dir::Etc::SourceList={folder}/sources.list", "-o", "Dir::Etc::SourceParts=-",
                "-o", f"Dir::State::Lists={folder}/lists", "-o", f"Dir::Cache={folder}",
                "-o", "Dir::State::Status=/dev/null"]
     if not (folder / "updated").exists():
         (folder / "lists/partial").mkdir(parents=True, exist_ok=True)
-        (folder / "sources.list").write_text(f"deb {MIRROR} {SUITE} main contrib\n")
+        (folder / "sources.list").write_text(f"deb {MIRROR} {suite} main contrib\n")
         quietly("apt-get", *options, "update", "--error-on=any")
         (folder / "updated").touch()
     return options
 
 
-def kernel_version():
-    dependencies = output("apt-cache", *apt_options(), "depends", "linux-image-amd64")
+def kernel_version(suite=SUITE):
+    dependencies = output("apt-cache", *apt_options(suite), "depends", "linux-image-amd64")
     return re.search(r"Depends: linux-image-(\S+)", dependencies)[1]
 
 
-def unpack(package, folder):
+def unpack(package, folder, suite=SUITE):
     os.makedirs(folder, exist_ok=True)
-    quietly("apt-get", *apt_options(), "download", package, cwd=folder)
+    quietly("apt-get", *apt_options(suite), "download", package, cwd=folder)
     archive, = Path(folder).glob(f"{package}_*.deb")
     quietly("dpkg-deb", "--extract", str(archive), str(folder))
     archive.unlink()

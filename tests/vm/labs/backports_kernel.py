@@ -1,0 +1,25 @@
+"""The kernel of Debian 13's backports, for what the release's own lacks."""
+
+from pathlib import Path
+
+from vm.labs.kernel import Kernel
+from vm.labs.release import apt_options, output, unpack
+
+
+class BackportsKernel(Kernel):
+    suite = "trixie-backports"
+
+    def unpack_into(self, folder):
+        """The image and the modules may be in packages of their own."""
+        image = f"linux-image-{self.version}"
+        needed = output("apt-cache", *apt_options(self.suite), "depends", image).split()
+        for package in (image, *(f"linux-{part}-{self.version}" for part in ("base", "binary", "modules"))):
+            if package == image or package in needed:
+                unpack(package, folder, self.suite)
+        kernel = Path(folder, "boot", f"vmlinuz-{self.version}")
+        if not kernel.exists():
+            kernel.parent.mkdir(exist_ok=True)
+            kernel.symlink_to(f"../usr/lib/modules/{self.version}/vmlinuz")
+
+    def files_of(self, *modules):
+        return super().files_of(*(name for name in modules if not name.startswith("crc32")))
