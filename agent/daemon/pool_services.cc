@@ -37,9 +37,11 @@ PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& ru
       storage_(loop, clock, runner, config, {outputs_.step, outputs_.log_event, outputs_.may_run_on_partner}),
       resources_(loop, runner, config.pools, places_,
                  [this](ResourceId id, ResourceAction action, ActionResult result) {
+                   hung_.on_done(id, result);
                    storage_.after_action(id, action, result);
                    outputs_.step(ActionDone{id, action, std::move(result)});
-                 }) {}
+                 }),
+      hung_(loop, clock, config.pools, [this](ResourceId id) { resources_.hurry(id, Duration::zero()); }) {}
 
 void PoolServices::start() {
   advice_.emplace(runner_, config_.pools, places_, [this] {
@@ -55,8 +57,10 @@ void PoolServices::start() {
 void PoolServices::run(const RunResource& command, Duration interval) {
   if (auto result = storage_.before_action(command.resource, command.action))
     return resources_.skip(command.resource, command.action, std::move(*result));
+  hung_.on_begun(command);
   resources_.run(command.resource, command.action, interval, command.care,
-                 storage_.corrections(command.resource, command.action), command.timeout);
+                 storage_.corrections(command.resource, command.action),
+                 command.action == ResourceAction::stop ? hung_.shorter_stop(command.resource) : command.timeout);
 }
 
 void PoolServices::reconfigure(bool pools_changed) {
@@ -74,6 +78,7 @@ void PoolServices::resources_replaced(const std::vector<PoolConfig>& before) {
   }
   advice_->apply(config_.pools);
   advice_->learn(config_.pools, places_);
+  hung_.forget();
   storage_.resources_replaced();
 }
 

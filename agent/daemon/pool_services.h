@@ -17,6 +17,7 @@
 #include "agent/daemon/log_event.h"
 #include "agent/daemon/pool_storage.h"
 #include "agent/daemon/resources/agent_advice.h"
+#include "agent/daemon/resources/hung_services.h"
 #include "agent/daemon/resources/resources.h"
 #include "agent/health/reachability/network_watch.h"
 #include "agent/types/reservation/new_disk_watch.h"
@@ -66,6 +67,7 @@ class PoolServices {
   ResourcePlaces places_;
   PoolStorage storage_;
   Resources resources_;
+  HungServices hung_;
   std::optional<AgentAdvice> advice_;
   std::set<std::string> warned_;
   std::optional<NetworkWatch> network_;

@@ -37,11 +37,11 @@ pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
-  SOURCES files/changes.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
+  SOURCES files/changes.cc files/hang_watch.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc
           files/server_names.cc files/server_namespaces.cc files/server_processes.cc files/state_folder.cc
           filesystem/mount_action.cc filesystem/mount_copies.cc filesystem/mount_point.cc filesystem/mount_users.cc
           filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/mount_tree.cc filesystem/other_namespaces.cc
-          nfs/client_records.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
+          nfs/client_records.cc nfs/grace_period.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
           zfs/dataset_copies.cc zfs/pool_holders.cc
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt

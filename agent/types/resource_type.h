@@ -35,6 +35,9 @@ struct TypeTraits {
   bool creates_storage = true;           // later resources may use disks that exist only while it runs
   bool validates = false;  // its action validate-all changes nothing, and works while the pool is elsewhere
   bool node_wide = false;  // it controls a service of the whole node, so only one pool may have it
+  // It writes only to the storage that it names, and reaches clients only from the pool's addresses or its
+  // listen_addresses().
+  bool fits_gate = false;
 };
 
 // A LUN or namespace, as its clients know it.
@@ -97,6 +100,8 @@ class ResourceType {
   [[nodiscard]] virtual Usages provided_storage(const ResourceConfig& resource) const;
   // For a mount without storage of its own: the folder that it shows, or an empty text if it is in memory.
   [[nodiscard]] virtual std::optional<std::string> mount_source(const ResourceConfig&) const { return {}; }
+  // The addresses that it listens on, if its parameters choose them.
+  [[nodiscard]] virtual Lines listen_addresses(const ResourceConfig&) const { return {}; }
   // Whether its clients have no TCP connections, by which hapair counts them.
   [[nodiscard]] virtual bool hides_clients(const ResourceConfig&) const { return false; }
 

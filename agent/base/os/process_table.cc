@@ -18,11 +18,6 @@ constexpr std::size_t kMaxStatBytes = 4096;
 constexpr int kMostThreads = 256;
 constexpr std::size_t kMaxEnvironmentBytes = 8U << 20;
 
-struct TaskStat {
-  char state = 'X';
-  int group = 0;
-};
-
 TaskStat stat_in(const std::string& folder) {
   const auto stat = read_file(folder + "/stat", kMaxStatBytes);
   if (!stat) return {};
@@ -31,8 +26,14 @@ TaskStat stat_in(const std::string& folder) {
   if (name_end == std::string::npos) return {};
   std::istringstream rest(stat->substr(name_end + 1));
   TaskStat task;
-  int parent = 0;
-  return rest >> task.state >> parent >> task.group ? task : TaskStat{};
+  constexpr int kFieldsBeforeTimes = 8;
+  std::string skipped;
+  rest >> task.state >> skipped >> task.group;
+  for (int i = 0; i < kFieldsBeforeTimes; ++i) rest >> skipped;
+  std::uint64_t in_kernel = 0;
+  if (!(rest >> task.cpu_ticks >> in_kernel)) return {};
+  task.cpu_ticks += in_kernel;
+  return task;
 }
 
 // The process's group; 0 if the process is gone or is a zombie.
@@ -46,6 +47,10 @@ std::string control_group_of(const std::string& pid) {
 }
 
 }  // namespace
+
+TaskStat task_state(int pid) { return stat_in("/proc/" + std::to_string(pid)); }
+
+bool shares_control_group(int pid) { return control_group_of(std::to_string(pid)) == control_group_of("self"); }
 
 std::vector<ProcessEntry> living_processes() {
   std::vector<ProcessEntry> out;

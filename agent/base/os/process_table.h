@@ -2,6 +2,7 @@
 // child's group, and those that an earlier hapaird left.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,14 @@ struct ProcessEntry {
   int pid = 0;
   int group = 0;
 };
+
+struct TaskStat {
+  char state = 'X';  // as ps shows it; X if there is no such task
+  int group = 0;
+  std::uint64_t cpu_ticks = 0;
+};
+TaskStat task_state(int pid);
+bool shares_control_group(int pid);
 
 // Zombies are left out.
 std::vector<ProcessEntry> living_processes();

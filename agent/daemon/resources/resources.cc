@@ -30,6 +30,7 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, Dis
     return stop_unit(id);
   ResourceConfig corrected = resource;
   corrected.monitor_timeout = monitor_timeout;
+  if (action == ResourceAction::stop && timeout > Duration{}) corrected.stop_timeout = timeout;
   for (const auto& correction : corrections) {
     std::erase_if(corrected.parameters, [&correction](const auto& each) { return each.first == correction.first; });
     corrected.parameters.push_back(correction);

@@ -29,7 +29,8 @@ class Resources {
             Done done);
 
   // Call only while the resource is idle. `interval`: see call_of().
-  // `corrections` override an OCF agent's parameters. `timeout` applies to a monitor if it exceeds the configured one.
+  // `corrections` override an OCF agent's parameters. `timeout` applies to a monitor if it exceeds the configured one,
+  // and to a stop unless it is zero.
   void run(ResourceId id, ResourceAction action, Duration interval = Duration::zero(), DiskCare care = DiskCare::none,
            const ParameterList& corrections = {}, Duration timeout = {});
   // Answers the action with this result, and runs nothing.

@@ -120,4 +120,17 @@ std::expected<void, std::string> record_4_0_clients(const std::vector<NfsClientI
   return replace_file(kRecordedMark, joined(after, "\n"), Durability::until_reboot);
 }
 
+std::optional<std::int64_t> grace_epoch(const std::string& database) {
+  sqlite3* opened = nullptr;
+  const bool is_open = ::sqlite3_open_v2(database.c_str(), &opened, SQLITE_OPEN_READONLY, nullptr) == SQLITE_OK;
+  const std::unique_ptr<sqlite3, decltype(&::sqlite3_close)> closer(opened, ::sqlite3_close);
+  std::optional<std::int64_t> epoch;
+  const auto take = [](void* found, int /*columns*/, char** values, char** /*names*/) {
+    if (values[0] != nullptr) *static_cast<std::optional<std::int64_t>*>(found) = parse_number<std::int64_t>(values[0]);
+    return 0;
+  };
+  if (is_open) ::sqlite3_exec(opened, "SELECT current FROM grace", take, &epoch, nullptr);
+  return epoch;
+}
+
 }  // namespace hapair::files

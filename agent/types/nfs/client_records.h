@@ -2,7 +2,9 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,5 +31,8 @@ void forget_expired_clients(const std::vector<NfsClientInfo>& clients, std::chro
 // removes that record when the kernel has dropped the client.
 std::expected<void, std::string> record_4_0_clients(const std::vector<NfsClientInfo>& clients,
                                                     const std::string& database);
+
+// nfsdcld raises this number for each new grace period.
+std::optional<std::int64_t> grace_epoch(const std::string& database);
 
 }  // namespace hapair::files

@@ -75,7 +75,7 @@ ClientGuide nfs_guide(const agent::ResourceConfig& server, const ClientRequest& 
     guide.warnings.push_back("the hosts work as root, which no export allows; give them rw,no_root_squash on " + path);
   if (request.kind != ClientKind::esxi && offers(*versions, "4.0"))
     guide.warnings.emplace_back(
-        "one client of NFS 4.0 stalls the others for 90 s at each move; leave it out of versions");
+        "one client of NFS 4.0 stalls the others for a whole grace period at each move; leave it out of versions");
   if (!guide.steps.empty()) add_hypervisor_timeouts(request, guide);
   return guide;
 }

@@ -6,9 +6,11 @@
 #include <sys/mount.h>
 #include <unistd.h>
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
+#include "agent/types/files/hang_watch.h"
 #include "agent/types/files/local_request.h"
 #include "agent/types/files/mount_watch.h"
 #include "agent/types/files/server_agent.h"
@@ -16,6 +18,7 @@
 #include "agent/types/files/state_folder.h"
 #include "agent/types/nfs/client_records.h"
 #include "agent/types/nfs/export_table.h"
+#include "agent/types/nfs/grace_period.h"
 #include "agent/types/nfs/live_exports.h"
 #include "agent/types/nfs/lock_holders.h"
 #include "agent/types/nfs/nfs_versions.h"
@@ -29,6 +32,7 @@ constexpr const char* kPipes = "/run/rpc_pipefs";
 constexpr const char* kClientRecordPipe = "/run/rpc_pipefs/nfsd/cld";  // exists only while nfsd runs
 constexpr const char* kNoStatdUser = "this node has no user statd; reinstall the package nfs-common";
 constexpr const char* kNfsdThreads = "/proc/fs/nfsd/threads";
+constexpr std::array kDaemons{"rpcbind", "rpc.statd", "rpc.mountd", "nfsdcld"};
 // An NFSv4 client that is silent for so long has left. Until then it keeps the locks that nobody else wants.
 constexpr std::chrono::minutes kLongestAbsence(15);
 
@@ -117,6 +121,7 @@ class NfsServer final : public PoolServer {
     if (changes.ok()) give_to_statd(statd, changes);
     if (!changes.ok()) return result_of(changes.problem());
     unchecked_folders(places_.state, context_.settings);
+    set_short_lease(places_.state, changes);
     Child rpcbind({"rpcbind"});
     Child nfsdcld({"nfsdcld", "--pipefsdir", kPipes, "--storagedir", places_.state + "/nfsdcld"});
     export_at_start(changes);
@@ -154,6 +159,10 @@ class NfsServer final : public PoolServer {
 
   OcfResult monitor() override {
     if (const std::string missing = missing_daemon(); !missing.empty()) return result_of(missing + " is not running");
+    for (const char* name : kDaemons) {
+      if (stays_stopped(processes_.find(name)->second)) return kill_hung(name);
+    }
+    follow_grace_period(places_.state);
     std::string wanted;
     if (!applied_exports().empty()) {
       Changes changes;
@@ -184,6 +193,7 @@ class NfsServer final : public PoolServer {
     const bool has_own_nfsd = path_exists(std::string(kPipes) + "/nfsd") && path_exists(places_.state);
     // While nfsd is down, unlock_filesystem can crash Linux 6.9 to 6.12.65.
     if (has_own_nfsd && nfsd_runs()) {
+      follow_grace_period(places_.state);
       if (server_processes().contains("nfsdcld")) std::ignore = keep_client_records(std::chrono::seconds(0));
       // Before nfsd stops: Linux 6.1 keeps a client that still has NFSv3 locks, and would not monitor it again.
       for (const std::string& point : pool_mounts(places_))
@@ -244,7 +254,7 @@ class NfsServer final : public PoolServer {
 
   std::string missing_daemon() {
     processes_ = server_processes();
-    for (const char* name : {"rpcbind", "rpc.statd", "rpc.mountd", "nfsdcld"}) {
+    for (const char* name : kDaemons) {
       if (!processes_.contains(name)) return name;
     }
     return nfsd_runs() ? "" : "nfsd";

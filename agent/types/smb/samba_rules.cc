@@ -18,11 +18,13 @@ posix locking = no
 fileid:algorithm = fsname
 )";
 
-// "sync always" flushes each write. The mount option sync covers the other changes, and the flush at a close the rest.
+// The mount option sync flushes each change, and the flush at a close the rest. "sync always" would flush each write a
+// second time, so it is only for other mounts.
 // With an oplock or a lease, a client keeps writes in its memory, and Windows drops them when its handle ends.
-std::string durability_settings(bool durable) {
-  return fmt::format("sync always = {0}\nstrict sync = yes\nsyncops:onclose = {0}\noplocks = {1}\n",
-                     durable ? "yes" : "no", durable ? "no" : "yes");
+std::string durability_settings(const SmbServer& server) {
+  return fmt::format("sync always = {}\nstrict sync = yes\nsyncops:onclose = {}\noplocks = {}\n",
+                     server.durable && !server.mounts_flush ? "yes" : "no", server.durable ? "yes" : "no",
+                     server.durable ? "no" : "yes");
 }
 
 // hapair's come last, because the others store their data through them.
@@ -67,9 +69,23 @@ std::string module_options(const SambaSection& section) {
 }  // namespace
 
 std::string required_settings(const SmbServer& server) {
-  return durability_settings(server.durable) + module_setting(server, "", true) +
+  return durability_settings(server) + module_setting(server, "", true) +
          (server.persistent_handles ? kPersistentHandles : "durable handles = no\n") +
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
+}
+
+// Nobody can cache a write to a share that nobody can write. No other share may reach its files, because Linux keeps
+// its read cache through a move. The kernel recalls an oplock when a program on the node opens the file.
+std::string caching_settings(const SmbServer& server, const SmbShare& share) {
+  // A reload keeps a setting that is left out.
+  if (!server.include.empty() || server.persistent_handles) return server.durable ? "oplocks = no\n" : "";
+  const auto can_write_it = [&share](const SmbShare& other) {
+    return (!other.read_only || !other.writers.empty()) &&
+           (lies_in("/" + share.folder, "/" + other.folder) || lies_in("/" + other.folder, "/" + share.folder));
+  };
+  const bool caches_reads = server.durable && std::ranges::none_of(server.shares, can_write_it);
+  return fmt::format("oplocks = {}\nkernel oplocks = {}\n", caches_reads || !server.durable ? "yes" : "no",
+                     caches_reads ? "yes" : "no");
 }
 
 // Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated.
@@ -79,7 +95,7 @@ IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude&
   for (const SambaSection& section : effective_sections(include.parsed)) {
     const std::string required =
         module_setting(server, section.value("vfsobjects"), gets_windows_acls(server, written, section)) +
-        (server.durable ? durability_settings(true) + "fake oplocks = no\n" : "");
+        (server.durable ? durability_settings(server) + "fake oplocks = no\n" : "");
     if (section.is_global()) {
       // smbd binds only at its start, which comes before the pool's addresses exist.
       overrides.global = "[global]\nbind interfaces only = no\n" + required;

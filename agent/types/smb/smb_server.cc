@@ -1,6 +1,7 @@
 #include "agent/types/smb/smb_server.h"
 
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <algorithm>
 #include <filesystem>
@@ -8,6 +9,8 @@
 #include <tuple>
 #include "agent/base/os/folders.h"
 #include "agent/base/os/text.h"
+#include "agent/storage/mount_table.h"
+#include "agent/types/files/hang_watch.h"
 #include "agent/types/files/local_request.h"
 #include "agent/types/files/mount_watch.h"
 #include "agent/types/files/server_agent.h"
@@ -35,8 +38,8 @@ constexpr const char* kStartedMark = "/run/hapair/started";
 // Reading the table of sockets would take longer than the rest of a monitor.
 bool smbd_listens() { return listens_locally(445); }
 
-// If smbd hangs, so does this, until hapair ends the monitor.
-void negotiate() {
+// Asks for a negotiation. If smbd is only slow, this waits until hapair ends the monitor.
+bool smbd_hangs() {
   constexpr std::size_t kHeaderEnd = 4 + 64;
   constexpr std::size_t kRequestBytes = kHeaderEnd + 38;
   // The length, an SMB2 header, and a NEGOTIATE request with signing enabled and only the dialect 2.1 (MS-SMB2 2.2.3).
@@ -45,7 +48,11 @@ void negotiate() {
   request[kHeaderEnd] = '\x24';
   request[kHeaderEnd + 2] = request[kHeaderEnd + 4] = '\x01';
   request.replace(kRequestBytes - 2, 2, "\x10\x02");
+  const HangWatch watch(parse_number<pid_t>(value_in("/run/samba/smbd.pid")).value_or(0));
+  if (ask_local_port(445, request, static_cast<int>(kHangTime.count()))) return false;
+  if (watch.hangs()) return true;
   ask_local_port(445, request, -1);
+  return false;
 }
 
 // A domain controller that is down delays the start by a few seconds, and does not prevent it.
@@ -59,12 +66,15 @@ void start_winbind(Changes& changes) {
   }
 }
 
-// A partial upgrade leaves smbd with libraries that do not fit. Loading them is slow, so the pools share a success.
+// A partial upgrade leaves smbd with libraries that do not fit. Loading them is slow, so the pools share a success,
+// until a package changes.
 std::string smbd_problem() {
   constexpr const char* kMark = "/run/hapair-smb.rehearsed";
   std::error_code missing;
   const auto tried = std::filesystem::last_write_time(kMark, missing);
-  if (!missing && std::chrono::abs(std::chrono::file_clock::now() - tried) < std::chrono::seconds(8)) return {};
+  if (!missing && std::chrono::abs(std::chrono::file_clock::now() - tried) < std::chrono::seconds(45) &&
+      std::filesystem::last_write_time("/var/lib/dpkg/status", missing) < tried)
+    return {};
   if (const auto ran = Child({"smbd", "--version"}).wait(); !ran)
     return ran.error() + "; reinstall the packages samba and samba-libs";
   std::ignore = replace_entry(kMark, "\n", Durability::until_reboot);
@@ -84,6 +94,20 @@ void link_persistent_handles(const std::string& state, Changes& changes) {
     const std::string file = "/" + name + "_persistent.tdb";
     changes.link(state + file, "/run/samba" + file);
   }
+}
+
+// Other file systems accept the option sync without flushing each write.
+bool mounts_flush_writes(const std::string& directory) {
+  bool found = false;
+  for (const agent::MountEntry& mount : agent::read_mount_table()) {
+    if (!lies_in(mount.point, directory) || mount.point.starts_with(directory + "/.hapair-smb")) continue;
+    struct statvfs facts{};
+    if ((mount.type != "xfs" && mount.type != "ext4") || ::statvfs(mount.point.c_str(), &facts) != 0 ||
+        (facts.f_flag & ST_SYNCHRONOUS) == 0)
+      return false;
+    found = true;
+  }
+  return found;
 }
 
 class SambaServer final : public PoolServer {
@@ -173,6 +197,10 @@ class SambaServer final : public PoolServer {
     if (OcfResult renewed = follow_update(); !renewed.ok()) return renewed;
     if (const std::string address = path_exists(kStartedMark) ? address_without_listener(445) : ""; !address.empty())
       return result_of("smbd does not listen on " + address);
+    // Before the steps that could wait for a lock of the hung server.
+    if (path_exists(kStartedMark) && smbd_hangs()) return kill_hung("smbd");
+    if (const auto winbind = processes_.find("winbindd"); winbind != processes_.end() && stays_stopped(winbind->second))
+      return kill_hung("winbindd");
     Changes upkeep;
     confine_state(places_, upkeep);
     context_.names.use_relay(processes_.contains(kRelayName), upkeep);
@@ -192,7 +220,6 @@ class SambaServer final : public PoolServer {
     if (!changes.ok()) return result_of(changes.problem());
     upkeep.fail(include_problem_);
     upkeep.check(record_shares());
-    negotiate();
     for (const IncludedShare& share : included_shares_) {
       if (share.must_exist && !path_exists(share.folder))
         upkeep.fail("the share " + share.name + " is not served, because " + shown(share.folder) +
@@ -252,7 +279,10 @@ class SambaServer final : public PoolServer {
         share.folder = std::move(real);
     }
     return samba_config(
-        [this](std::string_view name) { return name == "directory" ? places_.directory : context_.settings(name); },
+        [this, flushes = mounts_flush_writes(places_.directory)](std::string_view name) {
+          if (name == kMountsFlush) return std::string(flushes ? "true" : "");
+          return name == "directory" ? places_.directory : context_.settings(name);
+        },
         *include, known_folders(), written_sections(content_of(kNodeSettings)).front().value("invalidusers"));
   }
 

@@ -182,6 +182,7 @@ SmbServer parse_smb_server(const Settings& settings) {
   server.durable = durable != "false";
   server.macs = settings("macs") == "true";
   server.persistent_handles = settings("persistent_handles") == "true";
+  server.mounts_flush = settings(kMountsFlush) == "true";
   const auto require = [&](const char* parameter, bool valid, const char* allowed) {
     if (!valid) server.problems.push_back({parameter, "found " + shown(settings(parameter)) + "; allowed: " + allowed});
   };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 #include "agent/types/files/client_host.h"
 #include "agent/types/files/settings.h"
@@ -18,6 +19,9 @@ struct SmbShare {
   std::vector<std::string> writers{};  // may write although the share is read-only
 };
 
+// The agent adds this setting if the kernel flushes each write to the pool's file systems. No parameter has its name.
+inline constexpr std::string_view kMountsFlush = "mounts flush";
+
 struct SmbServer {
   std::string name;
   std::string workgroup;
@@ -28,6 +32,7 @@ struct SmbServer {
   bool durable = true;
   bool macs = false;
   bool persistent_handles = false;
+  bool mounts_flush = false;
   std::vector<ClientHost> clients;       // empty: anyone
   std::vector<SmbShare> shares;          // without those that have a problem
   std::vector<SettingProblem> problems;  // the server cannot run with any but those of `shares`

@@ -85,7 +85,8 @@ Types smb_types() {
                                 .software = {{Need::Kind::program, "smbd", "samba"}},
                                 .live_parameters = {"clients", "durable", "include", "shares"},
                                 .access_parameter = "clients",
-                                .namespace_folder = "/run/hapair-smb/"});
+                                .namespace_folder = "/run/hapair-smb/",
+                                .fits_gate = true});
   return {&kType};
 }
 
