@@ -2,7 +2,7 @@ if(HAPAIR_SANITIZER STREQUAL "tsan")  # one thread each
   set(unless_threads EXCLUDE_FROM_ALL)
 endif()
 foreach(folder core base/os base/state base/events storage types types/address types/drbd config rules
-               proof/fencing proof/mailbox proof/corosync proof/pacemaker
+               proof/fencing proof/gate proof/mailbox proof/corosync proof/pacemaker
                health/reachability health/readiness health/holds health/alerts health/metrics health
                daemon/resources daemon/control daemon/relay daemon tools/iscsi)
   add_subdirectory(${folder})

@@ -12,6 +12,7 @@
 #include "agent/config/alert_config.h"
 #include "agent/config/container_promise.h"
 #include "agent/config/fence_config.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/pacemaker_config.h"
 #include "agent/config/reservation_config.h"
 #include "agent/config/resource_config.h"
@@ -184,10 +185,13 @@ void check_folders(ConfigObject& root, const AgentConfig& config) {
 
 // A lease needs an arbiter that both nodes see, and a watchdog that resets a node which cannot stop.
 void check_watchdog(ConfigObject& root, const AgentConfig& config) {
-  if (config.pair.watchdog) return;
+  if (config.pair.watchdog || uses_gate(config)) return;
+  const bool has_witness = config.arbiter == ArbiterKind::mailbox && has_drbd_pool(config.pools);
   root.problems().add_sentence(root.path("arbiter"), "arbiter is \"" + std::string(text_of(config.arbiter)) +
                                                          "\", but ccm.watchdog is not set; leases need a watchdog to "
-                                                         "reset a node that hangs. Set ccm.watchdog.device");
+                                                         "reset a node that hangs" +
+                                                         (has_witness ? ", because " + gate_bypass(config.pools) : "") +
+                                                         ". Set ccm.watchdog.device");
 }
 
 // With leases, every fence device must stop the partner. A node that only lost disk access keeps running. It could take

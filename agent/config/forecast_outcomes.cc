@@ -7,6 +7,7 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/forecast_facts.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/limits.h"
 #include "ccm/base/join.h"
 
@@ -120,10 +121,11 @@ FailureOutcome partner_shuts_down(const AgentConfig& config) {
 }
 
 FailureOutcome daemon_lost_under_lease(const AgentConfig& config) {
-  return {fmt::format(
-      "its pools keep running while it restarts; their leases are not renewed, so within {} they stop or its "
-      "watchdog resets it, and this node takes over once that is proven",
-      forecast_time(lease_wait(config).value_or(Duration{})))};
+  return {
+      fmt::format("its pools keep running while it restarts; their leases are not renewed, so within {} {}, and this "
+                  "node takes over once that is proven",
+                  forecast_time(lease_wait(config).value_or(Duration{})),
+                  uses_gate(config) ? "its kernel silences their addresses" : "they stop or its watchdog resets it")};
 }
 
 FailureOutcome hapaird_lost(const AgentConfig& config) {
@@ -196,10 +198,12 @@ FailureOutcome isolated(const AgentConfig& config) {
         true, Assurance::no_move};
   }
   return {fmt::format(
-      "it stops its pools when its lease expires, {} after its last {}, and its watchdog resets it if they "
-      "have not stopped {} later; {}",
-      forecast_time(config.lease.duration), by_quorum ? "successful quorum check" : "read of the disks",
-      forecast_time(config.lease.stop),
+      "it {} when its lease expires, {} after its last {}{}; {}",
+      uses_gate(config) ? "silences its pools' addresses" : "stops its pools", forecast_time(config.lease.duration),
+      by_quorum ? "successful quorum check" : "read of the disks",
+      uses_gate(config)
+          ? ""
+          : ", and its watchdog resets it if they have not stopped " + forecast_time(config.lease.stop) + " later",
       config.takeover.automatic ? "the partner then takes them over, and keeps them until a giveback"
                                 : "run hapair takeover on the partner, because takeover.automatic is false")};
 }

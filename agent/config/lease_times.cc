@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/config/gate_cover.h"
 #include "agent/config/limits.h"
 #include "ccm/wire/watchdog_layout.h"
 
@@ -21,7 +22,7 @@ LeaseTimes short_lease_times(Duration shortest_timeout) {
 
 std::optional<LeaseGain> lease_gain(const AgentConfig& config, Duration shortest_timeout) {
   const std::optional<Duration> wait = lease_wait(config);
-  if (!wait) return std::nullopt;
+  if (!wait || uses_gate(config)) return std::nullopt;
   const Duration for_pauses =
       std::chrono::floor<seconds>(config.takeover.silence * ccm::kFeedsPerTimeout / (ccm::kFeedsPerTimeout - 1));
   const LeaseTimes times =

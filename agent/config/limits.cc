@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agent/config/gate_cover.h"
 #include "agent/core/arbiter/lease.h"
 #include "ccm/wire/watchdog_layout.h"
 
@@ -43,6 +44,7 @@ Duration silent_after(const AgentConfig& config) {
 
 std::optional<Duration> lease_wait(const AgentConfig& config) {
   const bool leases = config.arbiter == ArbiterKind::mailbox || config.arbiter == ArbiterKind::corosync;
+  if (uses_gate(config)) return expiry_wait(std::chrono::ceil<std::chrono::milliseconds>(config.lease.duration));
   if (!leases || !config.pair.watchdog) return std::nullopt;
   const Duration timeout = config.pair.watchdog->timeout;
   const Duration over = config.lease.duration + lease_grace(config.lease.stop, timeout) + ccm::reset_bound_of(timeout);

@@ -4,6 +4,7 @@
 
 #include "agent/config/fence_type.h"
 #include "agent/config/forecast_facts.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/reservation_config.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "ccm/base/join.h"
@@ -30,7 +31,7 @@ SetupMatch nearest_setup(const AgentConfig& config) {
   } else {
     match.name = replicated ? "drbd-witness" : "mailbox-disk";
     need(has_mailbox_disk(config), replicated ? "a witness disk" : "a mailbox disk");
-    need(config.pair.watchdog.has_value(), "a watchdog");
+    need(config.pair.watchdog || (replicated && gate_bypass(config.pools).empty()), "a watchdog");
     need(leased, R"(the arbiter "mailbox")");
   }
   need(config.takeover.automatic, "takeover.automatic");

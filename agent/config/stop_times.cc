@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "agent/config/fence_type.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/limits.h"
 #include "ccm/base/join.h"
 
@@ -50,7 +51,7 @@ std::vector<std::string> short_stop_bounds(const AgentConfig& config) {
     sentences.push_back(fmt::format("{} ({}) is shorter than the longest possible stop of {} ({}): {}", key,
                                     whole_ms(bound), slowest->name.view(), arithmetic_of(*slowest), consequence));
   };
-  if (lease_wait(config)) {
+  if (lease_wait(config) && !uses_gate(config)) {
     compare("lease.stop_ms", config.lease.stop,
             "if a lease expires and the stop takes longer than lease.stop_ms, the watchdog resets this node. Raise it "
             "to the real stop time, or shorten the resources' timeouts; raising it delays a takeover by lease expiry");

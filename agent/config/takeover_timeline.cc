@@ -4,13 +4,25 @@
 
 #include "agent/config/fence_config.h"
 #include "agent/config/forecast_facts.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/limits.h"
 #include "agent/config/reservation_config.h"
 #include "agent/core/arbiter/lease.h"
+#include "agent/types/drbd/drbd_config.h"
 #include "ccm/wire/watchdog_layout.h"
 
 namespace hapair::agent {
 namespace {
+
+std::string guard_text(const AgentConfig& config) {
+  if (uses_gate(config)) return "after which its kernel silences its addresses";
+  const Duration timeout = config.pair.watchdog->timeout;
+  const bool has_witness = config.arbiter == ArbiterKind::mailbox && has_drbd_pool(config.pools);
+  return fmt::format("the watchdog's reset time ({}{}), the part of lease.stop_ms that does not overlap with that ({})",
+                     forecast_time(ccm::reset_bound_of(timeout)),
+                     has_witness ? ", because " + gate_bypass(config.pools) : "",
+                     forecast_time(lease_grace(config.lease.stop, timeout)));
+}
 
 bool wins_ties(const AgentConfig& config) { return config.pair.node.view() < config.pair.partner.view(); }
 
@@ -53,17 +65,13 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   if (wait) {
     // Fencing and the wait for the lease run in parallel, and the first proof counts.
     const bool quorum = config.arbiter == ArbiterKind::corosync;
-    const Duration timeout = config.pair.watchdog->timeout;
     steps.push_back({fmt::format("{}{}", devices.empty() ? "" : "or, without fencing: ",
                                  quorum ? "Corosync forms a ring with quorum and without it"
                                         : "during the silence, this node claims its lease on the mailbox disks"),
                      quorum ? std::nullopt : std::optional(kClaimRests)});
     steps.push_back(
-        {fmt::format("{}its lease expires: lease.duration_ms ({}), the watchdog's reset time ({}), the part of "
-                     "lease.stop_ms that does not overlap with that ({}), and 1 % for clock drift{}",
-                     devices.empty() ? "" : "and ", forecast_time(config.lease.duration),
-                     forecast_time(ccm::reset_bound_of(timeout)),
-                     forecast_time(lease_grace(config.lease.stop, timeout)),
+        {fmt::format("{}its lease expires: lease.duration_ms ({}), {}, and 1 % for clock drift{}",
+                     devices.empty() ? "" : "and ", forecast_time(config.lease.duration), guard_text(config),
                      quorum ? "; plus up to 5.2 x quorum.device.timeout if there is a quorum device" : ""),
          wait});
   }

@@ -84,6 +84,7 @@ void Engine::route(Instant now, const Event& event) {
           [&](const StorageChecked& e) { driver_.on_storage_checked(now, e); },
           [&](const VetoDone& e) { driver_.on_vetoes(now, e); },
           [&](const LeasePreconditions& e) { on_lease_preconditions(now, e); },
+          [&](const GateSeen& e) { state_.basis.on_gate(e.covers); },
           [&](const QuorumSeen& e) {
             state_.source().on_quorum_seen(now, e);
             if (e.look.quorate) state_.node_lease.on_check(now, e.look.began);
@@ -175,6 +176,7 @@ void Engine::observe(Instant now) {
     driver_.apply_maintenance(now);
   state_.contact.update(now);
   state_.partner.update(now);
+  if (state_.partner.view()) state_.basis.set_partner_knows_gate(state_.partner.view()->tests_devices);
   state_.network.compare(now);
   state_.publisher.set_storage_faults(keeper_.faults());
 }
@@ -230,6 +232,7 @@ void Engine::guard(Instant now) {
   if (const auto end = state_.node_lease.watchdog_deadline(); end && state_.agreement.needs_guard(now))
     deadline = std::min(deadline.value_or(*end), *end);
   state_.basis.feed_until(deadline);
+  state_.basis.close_gate(state_.node_lease.gate());
 }
 
 void Engine::follow_copies() {

@@ -61,6 +61,7 @@ class Engine {
   [[nodiscard]] std::optional<Instant> next_wakeup() const;
   [[nodiscard]] bool may_exit() const { return shutdown_.may_exit(); }
   // The engine needs every authenticated read of the partner's status, not only those that show a change.
+  [[nodiscard]] bool gated() const { return state_.basis.gated(); }
   [[nodiscard]] bool wants_sighting() const;
 
   [[nodiscard]] ccm::AgentBlockLayout block() const { return state_.publisher.block(); }

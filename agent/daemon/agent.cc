@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "agent/base/os/local_state.h"
+#include "agent/base/os/printable.h"
 #include "agent/config/limits.h"
 #include "agent/config/programs_missing.h"
 #include "agent/core/model/event_kinds.h"
@@ -81,6 +82,7 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
       cluster_fence_(loop, clock, config_, engine_, link_, std::bind_front(&Agent::log_event, this)),
       arbiter_(loop, clock, config_, {parts.run_id, parts.pair_key}, std::bind_front(&Agent::step_for_lease, this),
                std::bind_front(&Agent::log_event, this)),
+      gate_(loop, clock, config_, [this](const Event& event) { step(event); }),
       fleet_(clock, config_, engine_),
       alerts_(loop, clock, runner_, config_, std::bind_front(&Agent::log_event, this)),
       load_(config_.heartbeat.floor),
@@ -187,6 +189,7 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   }
   pools_.storage().start(held_pools(started));
   health_->announce_start();
+  gate_.start();
   // From the first heartbeat until this step, the partner takes the previous hapaird's status for current.
   link_.start();
   started.memory = fencing_->load_memory(boot_id_);
@@ -238,7 +241,8 @@ void Agent::apply(EngineOutput output) {
   if (output.persist) writer_->write(output.persist->generation, output.persist->state);
   for (Record& record : output.records) log(std::move(record));
   const auto goes_first = [](const Command& command) {
-    return std::holds_alternative<StoreAgreement>(command) || std::holds_alternative<SaveMemory>(command);
+    return std::holds_alternative<StoreAgreement>(command) || std::holds_alternative<SaveMemory>(command) ||
+           std::holds_alternative<CloseGateAt>(command);
   };
   for (const Command& command : output.commands) {
     if (goes_first(command)) run(command);
@@ -295,7 +299,11 @@ void Agent::run(const Command& command) {
                  [this](const FeedUntil& c) { link_.feed(c.until); },
                  [this](const AnswerPoison& c) { link_.answer_poison(c.order, c.obeyed); },
                  [this](const ReportToCluster& c) { cluster_.tell(c.word); },
-                 [this](const SwapResources&) { reloader_.swap_resources(); },
+                 [this](const SwapResources&) {
+                   reloader_.swap_resources();
+                   gate_.resources_replaced();
+                 },
+                 [this](const CloseGateAt& c) { gate_.close_at(c); },
                  [this](const PoolsChanged& c) { reloader_.on_pools_changed(c); },
              },
              command);
@@ -411,6 +419,7 @@ void Agent::take_settings(AgentConfig next, const ConfigChange& change) {
     config_.hand_over_at_shutdown = next.hand_over_at_shutdown;
     config_.pools = std::move(next.pools);
     pools_.reconfigure(concerns("pools"));
+    gate_.resources_replaced();
     alerts_.reconfigure(concerns("alerts"));
     engine_.take_policy(clock_->now(), engine_config(config_), concerns("fencing") || concerns("takeover"));
     if (fences) fencing_->reconfigure();
@@ -504,6 +513,9 @@ void Agent::poll_services() {
   log_partner_problem();
   if (next_poll_) {
     pools_.storage().poll();
+    const std::vector<ServedStorage::Outside>& outside = pools_.storage().served().outside;
+    const auto disk = std::ranges::find(outside, true, &ServedStorage::Outside::is_disk);
+    if (pools_.storage().surveyed()) gate_.set_unreplicated(disk == outside.end() ? "" : disk->text);
     signs_.poll_mailbox();
     const control::v1::StatusReply status = status_without_health();
     holds_.poll(status);
@@ -580,7 +592,7 @@ control::v1::StatusReply Agent::status_without_health() {
   describe_node(engine_, config_, now, reply);
   describe_ccm(link_, config_, ccm_problem_, now, reply);
   if (reply.ccm().has_watchdog())
-    watchdog_->describe(engine_.partner() && engine_.partner()->tests_devices,
+    watchdog_->describe(engine_.partner() && engine_.partner()->tests_devices && !engine_.gated(),
                         *reply.mutable_ccm()->mutable_watchdog());
   describe_local_health(load_.strain(), clocks_, reply);
   describe_partner(engine_, link_, config_, reply);
@@ -589,6 +601,8 @@ control::v1::StatusReply Agent::status_without_health() {
   fencing_->describe(reply);
   cluster_fence_.describe(reply);
   arbiter_.describe(reply);
+  reply.set_gated(engine_.gated());
+  reply.set_gate_problem(printable_line(gate_.problem()));
   reloader_.describe(*reply.mutable_configuration());
   if (config_.arbiter == ArbiterKind::pacemaker) alerts_.describe(*reply.mutable_cluster_alerts());
   reply.set_started_ns(ns_of(started_at_));

@@ -26,6 +26,7 @@
 #include "agent/daemon/control/control_server.h"
 #include "agent/daemon/fence_service.h"
 #include "agent/daemon/fleet_service.h"
+#include "agent/daemon/gate_service.h"
 #include "agent/daemon/health_service.h"
 #include "agent/daemon/hold_service.h"
 #include "agent/daemon/identity_service.h"
@@ -160,6 +161,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   ClusterReporter cluster_;
   ClusterFence cluster_fence_;
   ArbiterService arbiter_;
+  GateService gate_;
   FleetService fleet_;
   std::unique_ptr<StateWriter> writer_;
   bool state_disk_full_ = false;

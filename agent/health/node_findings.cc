@@ -285,6 +285,7 @@ NodeReport own_report(const StatusReply& status, const LocalFacts& facts) {
     extras.add("rule-broken", node, {.detail = text});
   check_own_network(status, facts, extras);
   check_own_mailbox(status, facts, extras);
+  if (!status.gate_problem().empty()) extras.add("gate-unavailable", node, {.detail = status.gate_problem()});
   if (lacks_watchdog_test(status)) extras.add("watchdog-untested", node);
   for (const auto& [text, remedy] : facts.exposures)
     extras.add("exposed-secret", node, {.detail = text, .advice = {remedy}});

@@ -81,7 +81,7 @@ RuleFindings check_rules(const AgentConfig& config, const RuleOptions& options) 
   for (const auto& [resource, text] : find_unmapped_paths(config.pools, options.members)) refuse(resource, text);
   for (const Conflict& conflict : result.conflicts)
     refuse(conflict.later.resource.value_or(ResourceId{}), conflict.text);
-  for (const auto& [resource, text, keeps_mounted] : result.storage.outside) refuse(resource, text);
+  for (const ServedStorage::Outside& use : result.storage.outside) refuse(use.resource, use.text);
   for (const VolatileCache& cache : find_volatile_caches(config.pools, options.caches)) {
     if (cache.refused) refuse(cache.resource, cache.text);
   }
@@ -105,7 +105,7 @@ RuleFindings check_active_rules(const AgentConfig& config, const ToolReports& re
 std::vector<std::string> problems_beside_storage(const RuleFindings& rules) {
   std::set<std::string> reported;
   for (const Conflict& conflict : rules.conflicts) reported.insert(escaped(conflict.text));
-  for (const auto& [resource, text, keeps_mounted] : rules.storage.outside) reported.insert(escaped(text));
+  for (const ServedStorage::Outside& use : rules.storage.outside) reported.insert(escaped(use.text));
   std::vector<std::string> problems;
   for (const std::string& problem : rules.found.problems) {
     if (!reported.contains(sentence_of(problem))) problems.push_back(problem);

@@ -224,8 +224,8 @@ bool server_runs(const ResourceConfig& resource, Resolver& resolver) {
 
 void inspect_resource(ResourceId id, const ResourceConfig& resource, PoolLayers& layers, Resolver& resolver,
                       const MemberDisks& members, ServedStorage& found) {
-  const auto report = [&](std::string text) {
-    if (!text.empty()) found.outside.push_back({id, std::move(text)});
+  const auto report = [&](std::string text, bool is_disk = true) {
+    if (!text.empty()) found.outside.push_back({id, std::move(text), false, is_disk});
   };
   const Usages served = type_of(resource).served_storage(resource);
   const bool serves_devices = !served.empty() && served.front().kind == Usage::Kind::device;
@@ -245,7 +245,7 @@ void inspect_resource(ResourceId id, const ResourceConfig& resource, PoolLayers&
     if (!reported.empty() && contains_location(reported, path)) continue;
     const std::string problem = layers.folder_problem(path, runs);
     if (!problem.empty()) reported = path;
-    report(problem);
+    report(problem, false);
   }
 }
 

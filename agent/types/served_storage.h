@@ -13,6 +13,7 @@ struct ServedStorage {
     ResourceId resource;
     std::string text;  // a sentence with the remedy
     bool keeps_mounted = false;
+    bool is_disk = false;
   };
   // A disk that no layer of the pool provides. It moves with the pool only if both nodes see the same disk there.
   struct SharedDisk {

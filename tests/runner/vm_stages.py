@@ -16,7 +16,7 @@ DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pa
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-scans held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme", "volumes": "volumes"}
-CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load", "fencing": "fencing"}
+CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load smb-caching", "fencing": "fencing"}
 CHAOS_SEEDS = {"12": (11,), "13": (12, 13, 14, 15, 16)}  # by Debian release
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 
@@ -80,6 +80,8 @@ def full_vm_stages() -> list[Stage]:
         *failures,
         *in_parts("vm-drbd", "pools on DRBD", "drbd --setup plain", "--case", DRBD),
         *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),
+        *in_parts("vm-gate", "pools on DRBD without a watchdog", "drbd --setup gate", "--case",
+                  {"daemons": "silenced pause", "links": "witness-lost cut-off", "power": "mains"}),
         vm("vm-witness-manual", "the manual's witness on a third machine",
            "drbd --setup third-machine --case mains --case witness-boots-late"),
         *in_parts("vm-drbd-layers", "LVM and ZFS on DRBD, beside a reserved pool", "drbd --setup layers", "--case",
@@ -97,6 +99,7 @@ def full_vm_stages() -> list[Stage]:
         vm("vm-watchdog-drill", "the test of i6300esb and of Intel's watchdog", "watchdog-drill"),
         vm("vm-consumers", "1,000 consumers come and go on each soft RDMA device", "consumers siw", "consumers rxe"),
         vm("vm-scsi", "SCSI reservations", "scsi"),
+        vm("vm-nvme", "NVMe reservations", "nvme"),
         vm("vm-leases", "takeover without a fence device", "leases"),
         vm("vm-poison", "self-fencing", "poison"),
         vm("vm-drills", "drills that need a whole machine", "drills"),

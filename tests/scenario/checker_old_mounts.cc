@@ -30,7 +30,8 @@ class OldMounts final : public Checker {
     return world.real(node, {pool, kFileSystem}) != RealState::stopped;
   }
   static bool writes(World& world, NodeIndex node, agent::PoolIndex pool) {
-    return mounted(world, node, pool) && !world.paused(node) && !world.reserved_disks().refuses_writes(node, pool);
+    return mounted(world, node, pool) && !world.paused(node) && !world.reserved_disks().refuses_writes(node, pool) &&
+           !world.suspended(node, pool);
   }
 
   std::array<std::array<bool, kAllPools>, World::kNodes> overtaken_{};

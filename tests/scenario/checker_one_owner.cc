@@ -14,7 +14,8 @@ class OneOwner final : public Checker {
     if (world.fence_lied()) return;
     for (agent::PoolIndex pool = 0; pool < kAllPools; ++pool) {
       const auto writes = [&](NodeIndex n) {
-        return world.has_any(n, pool) && !world.reserved_disks().refuses_writes(n, pool) && !world.suspended(n, pool);
+        return world.has_any(n, pool) && !world.reserved_disks().refuses_writes(n, pool) && !world.suspended(n, pool) &&
+               !world.awaits_promotion(n, pool);
       };
       if (writes(0) && writes(1)) {
         world.violation(fmt::format("two owners: resources of {} are there on both nodes\n{}",

@@ -14,6 +14,8 @@ class OneWriter final : public Checker {
   void on_action(World& world, NodeIndex node, const agent::RunResource& action) override {
     if (action.action != agent::ResourceAction::start || world.fence_lied()) return;
     if (world.reserved_disks().refuses_start(node, action)) return;
+    // Behind a gate, DRBD decides who becomes primary. The other checker judges that moment.
+    if (action.resource.resource == 0 && world.silenced(1 - node, action.resource.pool)) return;
     const DiskIndex disk = world.configuration(node).disk_of(action.resource);
     check_other_names(world, node, action, disk);
     if (!world.writes_to(1 - node, disk) || world.reserved_disks().refuses_writes(1 - node, disk)) return;

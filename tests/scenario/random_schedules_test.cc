@@ -66,7 +66,8 @@ TEST(CombinedSeeds, DrawEveryFeature) {
                                   "mailbox-disk",
                                   "network",
                                   "wrong-power-device",
-                                  "dead-watchdog"};
+                                  "dead-watchdog",
+                                  "packet-gate"};
   EXPECT_EQ(drawn, all);
 }
 

@@ -29,6 +29,7 @@ bool ReplicatedDisk::stays_away(NodeIndex node) const {
 void ReplicatedDisk::turn() {
   for (const NodeIndex node : {0UL, 1UL}) {
     Copy& copy = copies_.at(node);
+    if (connected()) copy.peer_primary = copies_.at(1 - node).primary;
     if (connected() || !runs(node)) copy.heard_at = world_.now();
     if (!runs(node) || copy.session == 0 || connected()) continue;
     if (reachable() || world_.now() - copy.heard_at >= kLinkTimeout) disconnect(node);
@@ -285,7 +286,8 @@ agent::CopySeen ReplicatedDisk::seen(NodeIndex node) const {
           .linked = copy.session != 0,
           .connections = copy.connections,
           .hold = copy.hold,
-          .in_use = copy.primary};
+          .in_use = copy.primary,
+          .partner_uses = copy.session != 0 && copy.peer_primary};
 }
 
 }  // namespace hapair::world

@@ -62,6 +62,7 @@ class ReplicatedDisk {
 
     bool up = false;
     bool primary = false;
+    bool peer_primary = false;  // as last heard
     bool frozen = false;
     bool promotion_refused = false;
     std::uint64_t session = 0;  // 0: not connected

@@ -185,6 +185,16 @@ constexpr CombinedEvent kCombinedEvents[] = {
     {kCommand, "allow maintenance", 1, [](Target t) { t.hold(Kind::allow, agent::Inhibited::maintenance); }},
 };
 
+bool suits_gate(const Combination& combination) {
+  return combination.arbiter == Combination::Arbiter::mailbox && combination.storage[1] == Combination::Storage::drbd;
+}
+
+void remove_watchdog(WorldOptions& options) {
+  options.watchdog = options.mailbox_has_watchdog = options.dead_watchdog = false;
+  options.policy.watchdog_timeout = {};
+  options.poison_reset = ccm::PoisonReset::sysrq;
+}
+
 }  // namespace
 
 void add_combination(Plan& plan, std::uint64_t seed) {
@@ -204,6 +214,11 @@ void add_combination(Plan& plan, std::uint64_t seed) {
     plan.options.dead_watchdog = combination.watchdog && site() % 2 == 0;
     if (plan.options.room.miswired != std::array{false, false}) plan.features.emplace_back("wrong-power-device");
     if (plan.options.dead_watchdog) plan.features.emplace_back("dead-watchdog");
+  }
+  if (std::mt19937_64 gate(seed ^ 0x67617465ULL); suits_gate(combination) && gate() % 4 != 0) {
+    plan.options.gate = true;
+    plan.features.emplace_back("packet-gate");
+    if (gate() % 2 == 0) remove_watchdog(plan.options);
   }
   Duration resync = milliseconds(pick(2) == 0 ? 100 + pick(900) : 1000 + pick(7000));
   if (pick(8) == 0) resync = seconds(3600);
@@ -226,6 +241,11 @@ void add_combination(Plan& plan, std::uint64_t seed) {
                          [run = event.run, node, pool](World& world) { run({world, node, pool}); },
                          milliseconds(pick(kLongestWaitsMs[pick(std::size(kLongestWaitsMs))]))});
   }
+  if (!plan.options.gate || pick(6) != 0) return;
+  const auto node = static_cast<NodeIndex>(pick(2));
+  plan.acts.insert(plan.acts.begin() + 1 + pick(static_cast<int>(plan.acts.size())),
+                   {kFault, "gate-fails", fmt::format("gate-fails {}", node == 0 ? "a" : "b"),
+                    [node](World& world) { world.set_gate_fails(node, true); }, milliseconds(pick(8000))});
 }
 
 }  // namespace hapair::world

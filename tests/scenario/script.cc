@@ -218,6 +218,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"stall-boot", [](World& w, NodeIndex n) { w.stall_boot(n); }},
       {"go-on-booting", [](World& w, NodeIndex n) { w.go_on_booting(n); }},
       {"crash", [](World& w, NodeIndex n) { w.power_off(n); }},
+      {"break-gate", [](World& w, NodeIndex n) { w.set_gate_fails(n, true); }},
+      {"repair-gate", [](World& w, NodeIndex n) { w.set_gate_fails(n, false); }},
       {"accept-watchdog", [](World& w, NodeIndex n) { w.set_watchdog_tested(n, true); }},
       {"forget-watchdog", [](World& w, NodeIndex n) { w.set_watchdog_tested(n, false); }},
       {"lose-mains", [](World& w, NodeIndex n) { w.lose_mains(n); }},
@@ -356,6 +358,7 @@ void Script::reset_intervals() {
   options.watchdog = watchdog_;
   options.dead_watchdog = dead_watchdog_;
   options.watchdog_tested = watchdog_tested_;
+  options.gate = gate_;
   options.limits = limits_;
   options.on_stop_failure = on_stop_failure_;
   options.fence_delays = fence_delays_;
@@ -424,6 +427,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       watchdog_ = words[2] == "on";
       dead_watchdog_ = words[2] == "dead";
       watchdog_tested_ = words[2] != "untested";
+    } else if (words[1] == "gate") {
+      gate_ = words[2] == "on";
     } else if (words[1] == "on-stop-failure") {
       on_stop_failure_ = words[2] == "block" ? agent::OnStopFailure::block : agent::OnStopFailure::fence;
     } else if (words[1] == "parallel-actions") {

@@ -47,6 +47,7 @@ class Script {
   ccm::PoisonReset poison_reset_ = ccm::PoisonReset::watchdog;
   bool vetoes_ = false;
   bool watchdog_ = false;
+  bool gate_ = false;
   bool dead_watchdog_ = false;
   bool watchdog_tested_ = true;
   agent::SequenceLimits limits_;

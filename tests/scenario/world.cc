@@ -296,6 +296,8 @@ void World::power_off(NodeIndex index) {
   node.copy_rebooted.fill(true);
   history_.on_power_off(index);
   node.copy_agreed = {};
+  node.gate = {};
+  node.gate_fails = false;
   reserved_disks_.on_power_off(index);
   for (ReplicatedDisk& disk : replicated_disks_) disk.on_power_off(index);
   for (auto& resources : node.pools) {
@@ -453,6 +455,7 @@ void World::start_agent(NodeIndex index) {
   } else {
     started.durable = node.relied_on = node.disk;
   }
+  if (options_.gate) tell_gate(index);
   schedule(Duration{}, Scope::agent, index, [this, index, started] { step(index, started); });
   tell_carrier(index);
   start_copies(index);
@@ -614,6 +617,7 @@ void World::repair_everything() {
   firmware_ = {};
   room_.repair();
   options_.dead_watchdog = false;
+  for (NodeIndex i = 0; i < kNodes; ++i) set_gate_fails(i, false);
   for (ReplicatedDisk& disk : replicated_disks_) disk.repair();
   reserved_disks_.repair();
   for (MailboxDisk& disk : disks_) {

@@ -95,6 +95,7 @@ struct WorldOptions {
   std::size_t replicated_pools = 0;      // the first ones; their first resource promotes the copy
   std::array<bool, 2> reserved_pools{};  // if none is, all are with Wiring::bmc_then_disks; the first resource reserves
   bool homes_swapped = false;
+  bool gate = false;              // the packet gate covers the pools; all are replicated
   bool identifies_disks = false;  // the pools name their disks (physical_disks.h)
 
   [[nodiscard]] bool reserves(agent::PoolIndex pool) const {
@@ -284,6 +285,10 @@ class World {
   [[nodiscard]] bool has_all(NodeIndex node, agent::PoolIndex pool) const;
   // Its copy holds every write, and no client can reach it.
   [[nodiscard]] bool suspended(NodeIndex node, agent::PoolIndex pool) const;
+  [[nodiscard]] bool silenced(NodeIndex node, agent::PoolIndex pool) const;  // by the packet gate
+  // Only the promotion of its copy has begun, and DRBD has not granted it.
+  [[nodiscard]] bool awaits_promotion(NodeIndex node, agent::PoolIndex pool) const;
+  void set_gate_fails(NodeIndex node, bool fails);
   [[nodiscard]] bool writes_to(NodeIndex node, DiskIndex disk) const;
   [[nodiscard]] bool opens_by_name(agent::ResourceId slot) const;
   [[nodiscard]] bool served_once(agent::PoolIndex pool) const;
@@ -534,6 +539,8 @@ class World {
     bool disk_read_only = false;
     bool carrier = true;
     bool agents_lie = false;
+    bool gate_fails = false;  // it cannot be attached to a new interface
+    std::array<std::optional<Instant>, kAllPools> gate{};
     std::array<bool, kSpareDisk + 1> held_disks{};
     std::optional<agent::DurableState> backup;
     std::array<int, kAllPools> turns_in_sync{};   // in which the partner could report that
@@ -661,6 +668,7 @@ class World {
   // world_copies.cc
   void turn_copies();
   void start_copies(NodeIndex node);
+  void tell_gate(NodeIndex node);
   void tell_copies(NodeIndex node);
   bool act_on_copy(NodeIndex node, const agent::Command& command);
   // Calls `done` once the copy lets the action end, or at `deadline`.

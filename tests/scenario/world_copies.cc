@@ -61,6 +61,12 @@ bool World::act_on_copy(NodeIndex node, const agent::Command& command) {
     nodes_[node].copy_agreed.at(store->pool) = *store;
   } else if (const auto* drop = std::get_if<agent::DropLink>(&command)) {
     later([this, node, pool = drop->pool] { replicated_disks_[pool].drop_link(node); });
+  } else if (const auto* gate = std::get_if<agent::CloseGateAt>(&command)) {
+    for (agent::PoolIndex pool = 0; options_.gate && pool < kAllPools; ++pool) {
+      std::optional<Instant>& closes = nodes_[node].gate.at(pool);
+      closes =
+          (gate->pools >> pool & 1U) == 0 ? std::nullopt : std::optional(gate->until.value_or(closes.value_or(now_)));
+    }
   } else if (const auto* answer = std::get_if<agent::AnswerHold>(&command)) {
     replicated_disks_[answer->pool].answer(node, *answer);
   } else {
@@ -88,8 +94,34 @@ void World::wait_for_copy(NodeIndex node, const agent::RunResource& action, Inst
   });
 }
 
+void World::set_gate_fails(NodeIndex node, bool fails) {
+  if (!options_.gate || !nodes_[node].powered) return;
+  nodes_[node].gate_fails = fails;
+  if (fails) fault();
+  if (nodes_[node].agent) tell_gate(node);
+}
+
+void World::tell_gate(NodeIndex node) {
+  schedule(Duration{}, Scope::agent, node, [this, node] { step(node, agent::GateSeen{!nodes_[node].gate_fails}); });
+}
+
+bool World::silenced(NodeIndex node, agent::PoolIndex pool) const {
+  const std::optional<Instant>& closes = nodes_[node].gate.at(pool);
+  return closes && now_ >= *closes;
+}
+
+bool World::awaits_promotion(NodeIndex node, agent::PoolIndex pool) const {
+  if (!options_.gate || pool >= replicated_disks_.size() || replicated_disks_[pool].seen(node).in_use) return false;
+  for (std::size_t i = 1; i < plans_[pool].resources.size(); ++i) {
+    if (real(node, {pool, i}) != RealState::stopped) return false;
+  }
+  return true;
+}
+
 bool World::suspended(NodeIndex node, agent::PoolIndex pool) const {
+  if (awaits_promotion(node, pool) && silenced(node, pool)) return true;
   if (pool >= replicated_disks_.size() || !replicated_disks_[pool].blocks_io(node)) return false;
+  if (silenced(node, pool)) return true;
   for (std::size_t i = 0; i < plans_[pool].resources.size(); ++i) {
     if (plans_[pool].resources[i].role == agent::ResourceRole::address && real(node, {pool, i}) != RealState::stopped)
       return false;

@@ -141,13 +141,14 @@ agent::DiskObservation World::sight_of(NodeIndex index, agent::PoolIndex pool, s
 void World::feed_watchdog(NodeIndex index) {
   Node& node = nodes_[index];
   const bool for_mailbox = options_.mailbox_disks > 0 && options_.mailbox_has_watchdog;
-  if ((!for_mailbox && !options_.corosync && !options_.watchdog && !options_.dead_watchdog) || node.starved) return;
+  const bool has_watchdog = for_mailbox || options_.corosync || options_.watchdog || options_.dead_watchdog;
+  if ((!has_watchdog && !options_.gate) || node.starved) return;
   if (node.agent && node.agent->fed_until && node.ccm->slot && node.ccm->slot->state == ccm::ClientState::registered) {
     node.fed_until = node.agent->fed_until->until;
   }
   if (!node.fed_until || now_ < *node.fed_until) {
     node.fed_at = now_;
-    if (!options_.dead_watchdog && !std::exchange(node.watchdog_runs, true)) watch_watchdog(index);
+    if (has_watchdog && !options_.dead_watchdog && !std::exchange(node.watchdog_runs, true)) watch_watchdog(index);
   }
   if (!node.agent || node.agent_hung || !node.ccm->slot || node.ccm->slot->state != ccm::ClientState::registered) {
     return;
@@ -160,12 +161,12 @@ void World::feed_watchdog(NodeIndex index) {
   }
   const std::uint64_t of_corosync = own.knows_corosync ? agent::quorum_digest("the world's") : 0;
   const agent::LeasePreconditions ground{
-      .watchdog = true,
-      .tested = !options_.dead_watchdog && node.watchdog_tested.value_or(options_.watchdog_tested),
+      .watchdog = has_watchdog,
+      .tested = has_watchdog && !options_.dead_watchdog && node.watchdog_tested.value_or(options_.watchdog_tested),
       .bound = options_.watchdog_time * 2 + seconds(1),
       .fed_until = node.fed_until,
       .mailbox = options_.corosync ? of_corosync : agent::mailbox_digest(own.areas)};
-  if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog &&
+  if (own.told_ground && own.told_ground->fed_until == ground.fed_until && own.told_ground->watchdog == has_watchdog &&
       own.told_ground->tested == ground.tested && own.told_ground->mailbox == ground.mailbox)
     return;
   own.told_ground = ground;

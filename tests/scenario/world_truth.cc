@@ -122,10 +122,12 @@ void World::note_history() {
     return reaches_arbiter(n) && !nodes_[n].disk_fails && !nodes_[n].record_corrupt &&
            (!options_.corosync || !ring_cut_);
   };
+  const bool has_gates = options_.gate && !nodes_[0].gate_fails && !nodes_[1].gate_fails;
+  const bool has_guards = options_.gate ? has_gates : !options_.dead_watchdog;
   history_.observe({.now = now_,
                     .in_touch = joined,
                     .can_talk = runs(0) && runs(1) && (rail_works() || share_disk),
-                    .fit_for_leases = joined && !options_.dead_watchdog && can_lease(0) && can_lease(1),
+                    .fit_for_leases = joined && has_guards && can_lease(0) && can_lease(1),
                     .signs_work = reserved_disks_.signs_work() && joined && served_once(0) && served_once(1),
                     .ccm_runs = {nodes_[0].ccm.has_value(), nodes_[1].ccm.has_value()},
                     .reaches_devices = {room_.reaches_devices(0), room_.reaches_devices(1)}});
@@ -195,7 +197,8 @@ std::optional<Situation> World::situation(NodeIndex index, agent::PoolIndex pool
       .disks_answer = options_.reserves(pool) && room_.disks_answer(index) && sees_right_disks(index),
       .signs_were_tested = history_.signs_tested(),
       .has_arbiter = has_arbiter,
-      .arbiter_answers = reaches_arbiter(index) && (options_.corosync || options_.mailbox_beats),
+      .arbiter_answers =
+          reaches_arbiter(index) && !nodes_[index].gate_fails && (options_.corosync || options_.mailbox_beats),
       .leases_agreed = history_.leases_agreed()};
   describe_copies(index, pool, situation);
   return situation;
@@ -219,6 +222,7 @@ bool World::in_service(agent::PoolIndex pool) const {
   for (NodeIndex n = 0; n < kNodes; ++n) {
     if (!has_all(n, pool) || nodes_[n].paused) continue;
     if (pool < replicated_disks_.size() && replicated_disks_[pool].blocks_io(n)) continue;
+    if (silenced(n, pool)) continue;
     const bool movable = options_.policy.automatic_takeover && cooperates(n) && rail_works() && can_stop(n, pool);
     if (nodes_[n].carrier || !nodes_[1 - n].carrier || !movable || !fit(1 - n, pool)) return true;
     // A node on which the disks have failed tries again only after failure_timeout_ms.

@@ -98,7 +98,8 @@ void run_share(const BoundedPool& crew, unsigned job, SharedBoard& board, int ou
        i = board->started++) {
     const std::uint64_t seed = crew.first + i;
     board->seed.at(job) = seed;
-    if (!run_counted(crew.plan(seed), tally).empty()) board->found(seed);
+    const world::Plan plan = crew.plan(seed);
+    if (!plan.acts.empty() && !run_counted(plan, tally).empty()) board->found(seed);
     const std::uint64_t finished = ++board->finished;
     if (crew.on_progress) crew.on_progress(finished);
   }

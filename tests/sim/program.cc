@@ -38,6 +38,7 @@ struct Arguments {
   bool every_beat = false;
   bool no_quiet = false;
   bool brief = false;
+  std::string feature;
   std::string mutant;
   bool mutants = false;
 };
@@ -54,6 +55,7 @@ double cpu_seconds_of_children() {
 
 hapair::world::Plan plan_of(std::uint64_t seed, const Arguments& arguments) {
   hapair::world::Plan plan = hapair::world::draw_plan(seed);
+  if (!arguments.feature.empty() && std::ranges::count(plan.features, arguments.feature) == 0) return {};
   if (arguments.every_beat) plan.options.leap = false;
   return arguments.no_quiet ? without_quiet(std::move(plan)) : plan;
 }
@@ -193,6 +195,7 @@ int hapair::sim::run_program(int argc, char** argv) {
   app.add_option("--jobs", arguments.jobs, "processes at a time").range(1, 64).show_default();
   app.add_flag("--every-beat", arguments.every_beat, "leap over nothing: slower, and the same");
   app.add_flag("--no-quiet", arguments.no_quiet, "leave out the hours in which all is well: more faults a minute");
+  app.add_option("--feature", arguments.feature, "of --runs: leave out the combined seeds that lack this feature");
   app.add_flag("--brief", arguments.brief, "of --runs: one line at the end");
   app.add_option("--mutant", arguments.mutant, "build a simulator with this seeded bug and show that it is found");
   app.add_flag("--mutants", arguments.mutants, "likewise all of them, listed");

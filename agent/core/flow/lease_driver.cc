@@ -29,6 +29,7 @@ void LeaseDriver::run(Instant now) {
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     bar_addresses(now, i);
     log_state(now, i);
+    reset_if_stuck(now, i);
   }
   log_exit(now);
 }
@@ -40,8 +41,20 @@ void LeaseDriver::bar_addresses(Instant now, PoolIndex pool) {
   driver_.run_sequence(now, pool, [&](PoolSequence& sequence) { return sequence.bar_addresses(now, barred); });
 }
 
+// Held writes block the stop of a pool that the partner has taken, and only a reset discards them. A tested watchdog
+// does that by itself.
+void LeaseDriver::reset_if_stuck(Instant now, PoolIndex pool) {
+  const bool stuck = view_.copy_leases.applies(pool) && !view_.basis.has_tested_watchdog() &&
+                     view_.node_lease.lost(now, pool) && view_.copies.own(pool).in_use;
+  std::optional<Instant>& at = reset_at_[pool];
+  at = stuck ? std::optional(at.value_or(now + view_.config.policy.lease_stop)) : std::nullopt;
+  if (!at || now < *at || std::exchange(resets_, true)) return;
+  out_.log(now, pool, view_.pools[pool].decision(), msg::ResetAfterLostLease{});
+  out_.send(ResetNode{});
+}
+
 msg::LeaseProblem LeaseDriver::problem(Instant now) const {
-  if (view_.basis.enabled() && !view_.basis.has_watchdog()) return {LeaseCause::no_watchdog};
+  if (view_.basis.enabled() && !view_.basis.has_guard()) return {LeaseCause::no_watchdog};
   if (view_.basis.enabled() && view_.agreement.awaits_watchdog_test() && !view_.node_lease.bound())
     return {LeaseCause::untested_watchdog};
   const LeaseCause cause = view_.agreement.withdrawn().value_or(LeaseCause::not_renewed);
@@ -68,8 +81,8 @@ void LeaseDriver::log_state(Instant now, PoolIndex pool) {
   } else if (const auto at = absence_at(pool); at && now >= *at) {
     logged = Logged::absent;
     const std::optional<msg::LeaseProblem> disagreement =
-        view_.basis.has_watchdog() && !view_.agreement.awaits_watchdog_test() ? view_.source().agreement_problem()
-                                                                              : std::nullopt;
+        view_.basis.has_guard() && !view_.agreement.awaits_watchdog_test() ? view_.source().agreement_problem()
+                                                                           : std::nullopt;
     out_.log(now, pool, 0, msg::NoLease{disagreement.value_or(problem(now))});
   }
 }
@@ -97,7 +110,10 @@ void LeaseDriver::log_exit(Instant now) {
 }
 
 void LeaseDriver::add_wakeups(Wakeup& wakeup) const {
-  for (PoolIndex i = 0; i < view_.pools.size(); ++i) wakeup.if_ahead(absence_at(i));
+  for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
+    wakeup.if_ahead(absence_at(i));
+    wakeup.if_ahead(reset_at_[i]);
+  }
 }
 
 }  // namespace hapair::agent

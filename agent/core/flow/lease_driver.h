@@ -23,6 +23,7 @@ class LeaseDriver {
   enum class Logged : std::uint8_t { nothing, started, given_up, absent };
 
   void bar_addresses(Instant now, PoolIndex pool);
+  void reset_if_stuck(Instant now, PoolIndex pool);
   void log_state(Instant now, PoolIndex pool);
   void log_exit(Instant now);
   [[nodiscard]] std::optional<Instant> absence_at(PoolIndex pool) const;
@@ -32,6 +33,8 @@ class LeaseDriver {
   Outbox& out_;
   PoolDriver& driver_;
   std::vector<Logged> logged_ = std::vector<Logged>(view_.pools.size());
+  std::vector<std::optional<Instant>> reset_at_{view_.pools.size()};
+  bool resets_ = false;
   bool exit_logged_ = false;
 };
 

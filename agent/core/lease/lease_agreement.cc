@@ -13,7 +13,7 @@ void LeaseAgreement::update(Instant now) {
   follow_offer();
   if (lease_.bound()) return review_promise(now);
   // An earlier write that is still under way could undo the promise on disk.
-  if (may_offer(now) && store_.flushed() && (!lease_.covers_any() || (basis_.deadline() && basis_.guarded_since())))
+  if (may_offer(now) && store_.flushed() && (!lease_.covers_any() || basis_.guard_ready()))
     store_.edit_pair().bound = basis_.terms();
 }
 
@@ -74,7 +74,7 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
     return LeaseCause::partner_leaving;
   if (theirs && other_mailbox(basis_.digest(), theirs->mailbox)) return LeaseCause::arbiter_changed;
   const bool other_times = terms && (terms->over != basis_.terms().over || terms->fed != basis_.terms().fed);
-  if ((terms && other_mailbox(terms->arbiter, basis_.digest())) || (basis_.has_watchdog() && other_times))
+  if ((terms && other_mailbox(terms->arbiter, basis_.digest())) || (basis_.has_guard() && other_times))
     return LeaseCause::terms_changed;
   if (!lease_.revoked() && now >= lease_.overdue_at()) return LeaseCause::not_renewed;
   return std::nullopt;
@@ -83,7 +83,7 @@ std::optional<LeaseCause> LeaseAgreement::obstacle(Instant now) const {
 // During an upgrade, the partner cannot run the test yet, so the lease stays as it was.
 bool LeaseAgreement::awaits_watchdog_test() const {
   const std::optional<PartnerView>& theirs = view_.partner.view();
-  return basis_.has_watchdog() && !basis_.has_tested_watchdog() && theirs && theirs->tests_devices;
+  return !basis_.gated() && basis_.has_watchdog() && !basis_.has_tested_watchdog() && theirs && theirs->tests_devices;
 }
 
 bool LeaseAgreement::left_running(PoolIndex pool) const {
@@ -93,7 +93,7 @@ bool LeaseAgreement::left_running(PoolIndex pool) const {
 }
 
 bool LeaseAgreement::may_offer(Instant now) const {
-  return lease_.fresh(now) && !lease_.revoked() && basis_.has_watchdog() && theirs_.can_agree() && now >= offer_from_ &&
+  return lease_.fresh(now) && !lease_.revoked() && basis_.has_guard() && theirs_.can_agree() && now >= offer_from_ &&
          !view_.partner.view()->leaving && !view_.lifecycle.shutting_down() && !obstacle(now);
 }
 

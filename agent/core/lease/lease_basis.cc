@@ -1,6 +1,7 @@
 #include "agent/core/lease/lease_basis.h"
 
 #include <algorithm>
+#include <utility>
 #include "agent/core/arbiter/lease.h"
 
 namespace hapair::agent {
@@ -31,6 +32,16 @@ void LeaseBasis::feed_until(std::optional<Instant> until) {
   out_.send(*requested_);
 }
 
+void LeaseBasis::close_gate(const CloseGateAt& command) {
+  if (std::exchange(gate_, command) != command) out_.send(command);
+}
+
+// An earlier release would neither end the replication link nor expect its partner to go on running.
+bool LeaseBasis::gated() const {
+  const std::optional<LeaseTerms>& promised = store_.wanted().pair.bound;
+  return gate_covers_ && config_.has_witness() && partner_knows_gate_.value_or(promised && promised->gated());
+}
+
 Duration LeaseBasis::configured_duration() const {
   return config_.policy.lease.count() > 0 ? config_.policy.lease : kFallbackLease;
 }
@@ -50,7 +61,7 @@ std::chrono::milliseconds LeaseBasis::excess() const {
 }
 
 Duration LeaseBasis::duration() const {
-  return std::min<Duration>(configured_duration(), configured_feeding() - excess());
+  return std::min<Duration>(configured_duration(), promised_feeding() - excess());
 }
 
 Duration LeaseBasis::grace() const { return configured_feeding() - excess() - duration(); }
@@ -60,13 +71,14 @@ LeaseTerms LeaseBasis::applied_terms() const {
 }
 
 LeaseTerms LeaseBasis::terms() const {
-  const auto fed = std::chrono::ceil<std::chrono::milliseconds>(configured_feeding());
+  const auto fed = std::chrono::ceil<std::chrono::milliseconds>(promised_feeding());
   return {.over = lease_over(), .fed = std::min(fed, lease_over()), .arbiter = digest()};
 }
 
 std::chrono::milliseconds LeaseBasis::lease_over() const {
-  if (!enabled_ || !preconditions_.watchdog) return {};
-  return std::chrono::ceil<std::chrono::milliseconds>(configured_feeding() + preconditions_.bound);
+  if (!enabled_ || !has_guard()) return {};
+  return std::chrono::ceil<std::chrono::milliseconds>(promised_feeding() +
+                                                      (gated() ? Duration{} : preconditions_.bound));
 }
 
 }  // namespace hapair::agent

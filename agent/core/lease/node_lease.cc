@@ -25,6 +25,7 @@ void NodeLease::on_check(Instant now, Instant began) {
   if (lapsed && !stores_claims() && bound() && !waived()) partner_.proof().on_return(now);
   if (!fresh(now)) steady_since_ = now;
   checked_at_ = std::max(checked_at_, std::optional(began));
+  gate_until_ = std::max(gate_until_, std::optional(began + basis_.duration()));
   partner_.proof().end_waiver();
   was_waived_ = false;
 }
@@ -45,7 +46,7 @@ void NodeLease::on_power_off(Instant now, Instant began) {
 
 bool NodeLease::renew(Instant now, Instant began) {
   const bool keeps_time =
-      !bound() || (basis_.has_watchdog() && basis_.applied_terms().within(*store_.wanted().pair.bound));
+      !bound() || (basis_.has_guard() && basis_.applied_terms().within(*store_.wanted().pair.bound));
   if (revoked() || !keeps_time) return false;
   if (!stores_claims() && bound() && !waived() && now >= until()) {
     if (!has_given_up_all()) return false;
@@ -155,7 +156,7 @@ bool NodeLease::freezes(Instant now, PoolIndex pool) const {
 bool NodeLease::allows_permit(Instant now, PoolIndex pool) const { return !binds(pool) || valid(now, pool); }
 
 bool NodeLease::allows_start(Instant now, PoolIndex pool) const {
-  return !binds(pool) || (valid(now, pool) && basis_.deadline() && basis_.guarded_since());
+  return !binds(pool) || (valid(now, pool) && basis_.guard_ready());
 }
 
 bool NodeLease::needs_cover(Instant now, PoolIndex pool) const {
@@ -189,6 +190,16 @@ std::optional<Instant> NodeLease::inherited_deadline() const {
 std::optional<Instant> NodeLease::watchdog_deadline() const {
   if (!covers_any()) return std::nullopt;
   return until_ ? std::optional(*until_ + basis_.grace()) : basis_.inherited_deadline();
+}
+
+// A power reading does not move the gate: the partner may have written alone before it lost power.
+CloseGateAt NodeLease::gate() const {
+  CloseGateAt gate;
+  for (PoolIndex i = 0; i < entries_.size(); ++i) {
+    if (binds(i) && view_.copy_leases.applies(i)) gate.pools |= 1U << i;
+  }
+  if (gate.pools != 0) gate.until = gate_until_;
+  return gate;
 }
 
 void NodeLease::add_wakeups(Wakeup& wakeup) const {

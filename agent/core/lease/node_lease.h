@@ -26,6 +26,7 @@
 //   - A pool with the only current copy needs no lease, because the partner cannot serve it.
 //   - With a witness, a replicated pool without a link cannot write (witness_ballots.h). At a lapse it only takes its
 //     addresses down, because a stop would block.
+//   - Behind the packet gate, a pool may outlast the lease, because no client can reach it (lease_basis.h).
 //
 // Not covered: a node that is suspended or paused together with its watchdog (see also ccm/container/node_init.h).
 // SCSI-3 reservations protect against that.
@@ -92,6 +93,7 @@ class NodeLease {
   [[nodiscard]] std::optional<Instant> inherited_deadline() const;
   // Empty if no pool is covered.
   [[nodiscard]] std::optional<Instant> watchdog_deadline() const;
+  [[nodiscard]] CloseGateAt gate() const;
 
  private:
   struct Entry {
@@ -119,6 +121,7 @@ class NodeLease {
   std::vector<Entry> entries_ = std::vector<Entry>(view_.pools.size());
   std::optional<Instant> until_;       // empty until this hapaird has renewed the lease
   std::optional<Instant> checked_at_;  // the start of the arbiter's newest renewal
+  std::optional<Instant> gate_until_;  // the end of that renewal
   std::optional<Instant> missed_;      // when the last renewal that became overdue was due
   std::optional<std::uint64_t> revoked_by_;
   std::optional<Instant> revoked_at_;  // when it learned of the last revocation

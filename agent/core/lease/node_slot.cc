@@ -141,7 +141,8 @@ std::optional<Instant> NodeSlot::expiry_at(PoolIndex pool) const {
 std::optional<LeaseExpiry> NodeSlot::expiry(Instant now, PoolIndex pool) const {
   const std::optional<Instant> at = expiry_at(pool);
   if (!at || now < *at) return std::nullopt;
-  return LeaseExpiry{committed_->began, msg::expiry_proof(now - committed_->at, *at - committed_->at)};
+  return LeaseExpiry{committed_->began,
+                     msg::expiry_proof(now - committed_->at, *at - committed_->at, theirs_.terms().gated())};
 }
 
 void NodeSlot::add_wakeups(Wakeup& wakeup) const {

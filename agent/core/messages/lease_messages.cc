@@ -83,9 +83,9 @@ Message NoLease::render(const Names& names) const {
 
 Message LeaseLost::render(const Names& names) const {
   const std::string effect =
-      stop_time ? fmt::format("Stopping the pool; the watchdog resets this node if that takes more than {:.0f} ms",
-                              ms_of(*stop_time))
-                : "The pool is not running here";
+      stop_time
+          ? fmt::format("Stopping the pool; this node is reset if that takes more than {:.0f} ms", ms_of(*stop_time))
+          : "The pool is not running here";
   return {Severity::error, "lease-lost",
           fmt::format("{}: {}. {}. {}", names.pool,
                       claimed ? fmt::format("{}{}", names.partner,
@@ -107,6 +107,11 @@ Message LeaseSuspended::render(const Names& names) const {
           fmt::format("{}: its lease expired ({}), and {} may be waiting to take it over. Taking its addresses down "
                       "until the witness answers. Repair the cause (hapair status, hapair mailbox check)",
                       names.pool, problem.render(names), names.partner)};
+}
+
+Message ResetAfterLostLease::render(const Names& names) const {
+  return {Severity::error, "lease-lost",
+          fmt::format("{}: the pool has not stopped within lease.stop_ms; resetting this node", names.pool)};
 }
 
 Message LeftUnderLease::render(const Names& names) const {

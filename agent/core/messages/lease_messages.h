@@ -71,6 +71,10 @@ struct LeaseSuspended {
   [[nodiscard]] Message render(const Names& names) const;
 };
 
+struct ResetAfterLostLease {
+  [[nodiscard]] Message render(const Names& names) const;
+};
+
 struct LeftUnderLease {
   Duration until_reset{};
   [[nodiscard]] Message render(const Names& names) const;

@@ -50,11 +50,12 @@ std::string earlier_proof(std::string_view proof, Duration age) {
   return fmt::format("the partner has not returned since this proof, {:.0f} s ago: {}", ms_of(age) / 1000, proof);
 }
 
-std::string expiry_proof(Duration waited, Duration wait) {
+std::string expiry_proof(Duration waited, Duration wait, bool gated) {
   return fmt::format(
       "the claim was committed to the mailbox disks {:.0f} ms ago, and the partner's lease expired within "
-      "{:.0f} ms of that, so it has stopped the pool or was reset by its watchdog",
-      ms_of(waited), ms_of(wait));
+      "{:.0f} ms of that, so {}",
+      ms_of(waited), ms_of(wait),
+      gated ? "its kernel has silenced the pool's addresses" : "it has stopped the pool or was reset by its watchdog");
 }
 
 std::string quorum_proof(const QuorumWait& quorum_waited, Duration wait) {

@@ -264,6 +264,7 @@ struct CopySeen {
   bool agreed_earlier = false;      // the last StoreAgreement of an earlier hapaird in this boot
   WitnessRecord witness_earlier{};  // the same
   bool in_use = false;              // this node may write to it
+  bool partner_uses = false;        // the link shows that the partner may write to its own
   bool operator==(const CopySeen&) const = default;
 };
 struct CopyOutdated {  // answers OutdateCopy
@@ -342,6 +343,10 @@ struct LeasePreconditions {
     fed_until = other.fed_until;
   }
 };
+// Whether the kernel confirms that the packet gate covers all that this node's pools can send. Sent on a change.
+struct GateSeen {
+  bool covers = false;
+};
 struct QuorumSeen {  // answers CheckQuorum if the check completed; otherwise the engine asks again
   QuorumCheck look;
 };
@@ -379,7 +384,7 @@ using Event =
                  OperatorCommand, VetoDone, LeasePreconditions, QuorumSeen, BallotDone, Poisoned, PoisonOver,
                  ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect, ChangePools,
                  FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, CopySeen, CopyOutdated,
-                 StorageIdentified, StorageRecordsSaved, PartnerStorageRecords, ShutdownAsked, Tick>;
+                 StorageIdentified, StorageRecordsSaved, PartnerStorageRecords, GateSeen, ShutdownAsked, Tick>;
 
 // Commands.
 // What a start or a stop of a pool's reservation must leave alone.
@@ -474,6 +479,13 @@ struct CheckQuorum {};  // queries this node's Corosync ring
 struct FeedUntil {      // sets the watchdog's deadline until the next one; empty clears it
   std::optional<Instant> until;
 };
+// The kernel drops what these pools' addresses send after `until`, and lets all others pass. Without a time, it keeps
+// the one that it has, or closes at once. Carried out before the same step's status is published.
+struct CloseGateAt {
+  std::uint32_t pools = 0;  // a bit for each
+  std::optional<Instant> until;
+  bool operator==(const CloseGateAt&) const = default;
+};
 // Reports a failed partner, so that the cluster need not wait for its own timeout.
 struct ReportToCluster {
   ClusterNotice word = ClusterNotice::look;
@@ -507,11 +519,11 @@ struct AnswerHold {
   std::uint64_t hold = 0;
   HoldAnswer answer = HoldAnswer::refused;
 };
-using Command =
-    std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower, AskVetoes,
-                 SetPhase, DiscardRecord, RunBallot, CheckQuorum, FeedUntil, AnswerPoison, ReportToCluster,
-                 SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode, OutdateCopy, StoreAgreement,
-                 DropLink, AnswerHold, SaveMemory, IdentifyStorage, SaveStorageRecords, SendStorageRecords>;
+using Command = std::variant<RunResource, HurryAction, StartFence, AbandonFence, CancelFence, QueryPower, RestorePower,
+                             AskVetoes, SetPhase, DiscardRecord, RunBallot, CheckQuorum, FeedUntil, AnswerPoison,
+                             ReportToCluster, SwapResources, PoolsChanged, CheckStorage, GiveSign, ReadSigns, ResetNode,
+                             OutdateCopy, StoreAgreement, DropLink, AnswerHold, SaveMemory, IdentifyStorage,
+                             SaveStorageRecords, SendStorageRecords, CloseGateAt>;
 
 struct PersistRequest {
   std::uint64_t generation = 0;

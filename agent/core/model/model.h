@@ -150,6 +150,8 @@ struct LeaseTerms {
   std::uint64_t arbiter = 0;         // mailbox_digest() or quorum_digest()
   // A wait for `other` is long enough for these times.
   [[nodiscard]] bool within(const LeaseTerms& other) const { return over <= other.over && fed <= other.fed; }
+  // The packet gate keeps this promise (lease_basis.h). A watchdog would add its time to reset.
+  [[nodiscard]] bool gated() const { return over == fed; }
   bool operator==(const LeaseTerms&) const = default;
 };
 // What a node that boots alone must know about its partner.

@@ -151,7 +151,7 @@ constexpr auto kTransitions = std::to_array<Transition>({
     {S::fencing, E::cluster_vouches, G::always, S::acquiring,
      "the cluster promoted it, so it was stopped on the partner or that node was fenced"},
     {S::fencing, E::lease_expired, G::always, S::acquiring,
-     "the partner's lease has expired, so it has stopped the pool or was reset"},
+     "the partner's lease has expired, so it no longer serves the pool"},
     {S::fencing, E::fence_failed, G::always, S::fencing, "fencing was not confirmed; retrying"},
     {S::fencing, E::fence_given_up, G::always, S::elsewhere, "fencing was not confirmed; claim withdrawn"},
     {S::fencing, E::partner_back, G::always, S::elsewhere, "the reason for the takeover has ended; claim withdrawn"},

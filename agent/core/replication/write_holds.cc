@@ -34,8 +34,12 @@ bool WriteHolds::any_awaits_proof() const {
   return false;
 }
 
+// A partner behind its packet gate may still be primary. It holds its writes once the link has ended.
 void WriteHolds::drop_dead_link(PoolIndex pool) {
-  const bool dead = partner_off() && view_.copies.own(pool).linked;
+  const CopySeen& own = view_.copies.own(pool);
+  const bool overtaken = own.partner_uses && view_.pools[pool].in(PoolState::starting) &&
+                         view_.partner.proof().is_from(ProofSource::lease) && witness_.available(pool);
+  const bool dead = (partner_off() || overtaken) && own.linked;
   if (!std::exchange(entries_[pool].link_dropped, dead) && dead) out_.send(DropLink{pool});
 }
 

@@ -89,8 +89,11 @@ class Address final : public ResourceType {
 }  // namespace
 
 Types address_types() {
-  static const Address kOwn(
-      {.name = "address:", .live_parameters = {"gateway"}, .address_parameter = "ip", .creates_storage = false});
+  static const Address kOwn({.name = "address:",
+                             .live_parameters = {"gateway"},
+                             .address_parameter = "ip",
+                             .creates_storage = false,
+                             .fits_gate = true});
   static const Address kIpAddr2(
       {.name = "IPaddr2", .address_parameter = "ip", .creates_storage = false, .validates = true});
   static const Address kIpAddr({.name = "IPaddr", .address_parameter = "ip", .creates_storage = false});

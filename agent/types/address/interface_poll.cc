@@ -20,14 +20,6 @@
 namespace hapair::agent {
 namespace {
 
-// A socket that receives a message for each change of a link or an address. Invalid if the kernel refuses.
-Fd subscribe_to_changes() {
-  Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
-  const sockaddr_nl groups{AF_NETLINK, 0, 0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
-  return ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) == 0 ? std::move(socket)
-                                                                                              : Fd();
-}
-
 AddressBytes bytes_of(const sockaddr* address, int family) {
   AddressBytes bytes(family == AF_INET ? sizeof(in_addr) : sizeof(in6_addr));
   const std::size_t offset = family == AF_INET ? offsetof(sockaddr_in, sin_addr) : offsetof(sockaddr_in6, sin6_addr);
@@ -36,6 +28,13 @@ AddressBytes bytes_of(const sockaddr* address, int family) {
 }
 
 }  // namespace
+
+Fd subscribe_to_changes(std::uint32_t more_groups) {
+  Fd socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE));
+  const sockaddr_nl groups{AF_NETLINK, 0, 0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | more_groups};
+  return ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) == 0 ? std::move(socket)
+                                                                                              : Fd();
+}
 
 std::optional<std::vector<Interface>> read_interfaces() {
   ifaddrs* list = nullptr;

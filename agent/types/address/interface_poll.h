@@ -18,6 +18,8 @@
 namespace hapair::agent {
 
 std::optional<std::vector<Interface>> read_interfaces();
+// A socket that receives a message for each change of a link or an address. Invalid if the kernel refuses.
+Fd subscribe_to_changes(std::uint32_t more_groups = 0);
 
 class InterfacePoll {
  public:

@@ -55,6 +55,14 @@ class BlockTarget final : public ResourceType {
         needs.insert({Need::Kind::port, portal.substr(portal.rfind(':') + 1), portal.starts_with('[') ? "6" : ""});
     }
   }
+  Lines listen_addresses(const ResourceConfig& resource) const override {
+    Lines addresses;
+    for (const std::string& portal : target_of(resource).portals) {
+      const std::size_t brackets = portal.starts_with('[') ? 1 : 0;
+      addresses.push_back(portal.substr(brackets, portal.rfind(':') - 2 * brackets));
+    }
+    return addresses;
+  }
   // Only a restart disconnects the hosts that an open target has let in.
   void drop_live_parameters(ResourceConfig& resource) const override {
     if (target_of(resource).open) resource.parameters.emplace_back("open", "");

@@ -107,7 +107,8 @@ class Drbd final : public ResourceType {
 Types drbd_types() {
   static const Drbd kType({.name = "drbd",
                            .software = {{Need::Kind::program, "drbdadm", "drbd-utils"}, {Need::Kind::module, "drbd"}},
-                           .live_parameters = {"verify_partner"}});
+                           .live_parameters = {"verify_partner"},
+                           .fits_gate = true});
   return {&kType};
 }
 

@@ -92,7 +92,8 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
                       held ? calls_.number() : 0,
                       agreed_earlier_.has_value(),
                       agreed_earlier_.value_or(WitnessRecord{}),
-                      state_.primary};
+                      state_.primary,
+                      state_.peer_primary};
   if (std::exchange(reported_, seen) != seen) step_(seen);
   // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
   if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");

@@ -141,7 +141,8 @@ class Filesystem final : public ResourceType {
 }  // namespace
 
 Types filesystem_types() {
-  static const Filesystem kOwn({.name = "filesystem", .mount_parameter = "directory", .validates = true});
+  static const Filesystem kOwn(
+      {.name = "filesystem", .mount_parameter = "directory", .validates = true, .fits_gate = true});
   static const Filesystem kDebian({.name = "Filesystem", .mount_parameter = "directory", .validates = true});
   return {&kOwn, &kDebian};
 }

@@ -105,7 +105,8 @@ Types iscsi_types() {
        .serves_blocks = true,
        .software = {{Need::Kind::module, "iscsi_target_mod"}, {Need::Kind::module, "target_core_iblock"}},
        .live_parameters = {"chap_file", "initiators", "luns", "portals"},
-       .access_parameter = "initiators"},
+       .access_parameter = "initiators",
+       .fits_gate = true},
       block::parse_iscsi_target, rehearse_reservations);
   static const DebianIscsi kTarget({.name = "iSCSITarget",
                                     .service = "iscsi",

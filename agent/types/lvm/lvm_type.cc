@@ -40,7 +40,8 @@ class LvmActivate final : public ResourceType {
 Types lvm_types() {
   static const LvmActivate kActivate({.name = "LVM-activate",
                                       .software = {{Need::Kind::program, "lvm", "lvm2"}},
-                                      .live_parameters = {"partial_activation"}});
+                                      .live_parameters = {"partial_activation"},
+                                      .fits_gate = true});
   static const PlainType kOlder({.name = "LVM"}, PlainType::Runs::in_kernel,
                                 {{Usage::Kind::active_volumes, "volgrpname"}});
   static const PlainType kLocks({.name = "lvmlockd", .node_wide = true}, PlainType::Runs::in_kernel, {});

@@ -76,7 +76,8 @@ Types nfs_types() {
                                .service = "nfs",
                                .software = {{Need::Kind::program, "rpc.nfsd", "nfs-kernel-server"}},
                                .live_parameters = {"clients", "exports", "options"},
-                               .namespace_folder = "/run/hapair-nfs/"});
+                               .namespace_folder = "/run/hapair-nfs/",
+                               .fits_gate = true});
   static const ExportFs kExport(
       {.name = "exportfs", .service = "nfs", .software = {{Need::Kind::program, "exportfs", "nfs-kernel-server"}}});
   static const PlainType kNodeWide(

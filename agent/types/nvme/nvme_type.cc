@@ -36,6 +36,7 @@ class NvmePort final : public ResourceType {
         {Need::Kind::module, transport == "rdma" || (transport == "fc" && !own) ? "nvmet_" + transport : "nvmet_tcp"});
   }
   KernelCheck kernel_check(const ResourceConfig& resource) const override { return nvmet_check(resource); }
+  Lines listen_addresses(const ResourceConfig& resource) const override { return {resource.parameter("ip")}; }
   bool hides_clients(const ResourceConfig& resource) const override {
     return resource.parameter("transport") == "rdma";
   }
@@ -54,9 +55,10 @@ Types nvme_types() {
                                  .serves_blocks = true,
                                  .software = {{Need::Kind::module, "nvmet"}},
                                  .live_parameters = {"hosts", "namespaces"},
-                                 .access_parameter = "hosts"},
+                                 .access_parameter = "hosts",
+                                 .fits_gate = true},
                                 block::parse_nvme_target);
-  static const NvmePort kOwnPort({.name = "nvme-port"});
+  static const NvmePort kOwnPort({.name = "nvme-port", .fits_gate = true});
   static const PlainType kSubsystem({.name = "nvmet-subsystem",
                                      .service = "nvme",
                                      .serves_blocks = true,

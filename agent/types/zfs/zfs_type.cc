@@ -60,8 +60,9 @@ class Zfs final : public ResourceType {
 }  // namespace
 
 Types zfs_types() {
-  static const Zfs kType(
-      {.name = "ZFS", .software = {{Need::Kind::program, "zpool", "zfsutils-linux"}, {Need::Kind::module, "zfs"}}});
+  static const Zfs kType({.name = "ZFS",
+                          .software = {{Need::Kind::program, "zpool", "zfsutils-linux"}, {Need::Kind::module, "zfs"}},
+                          .fits_gate = true});
   return {&kType};
 }
 

@@ -1,5 +1,5 @@
 if(NOT threads_only)
-  foreach(folder core config storage types types/example types/reservation proof/corosync
+  foreach(folder core config storage types types/example types/reservation proof/corosync proof/gate
                  health/metrics tools/render tools/cli tools/drills)
     add_subdirectory(${folder})
   endforeach()

@@ -1,11 +1,13 @@
 """Runs the cases of one kind of pair with pools on DRBD."""
 
 from vm.drbd.drbd_cases import DrbdCases
+from vm.drbd.drbd_gate import GateCases
 from vm.drbd.drbd_layers import LayersCases
 from vm.drbd.drbd_third_machine import ThirdMachineCases
 from vm.drbd.drbd_witness import WitnessCases
 
-SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "third-machine": ThirdMachineCases, "layers": LayersCases}
+SETUPS = {"plain": DrbdCases, "witness": WitnessCases, "gate": GateCases, "third-machine": ThirdMachineCases,
+          "layers": LayersCases}
 CASES = tuple(dict.fromkeys(case for setup in SETUPS.values() for case in (*setup.faults, *setup.procedures)))
 
 

@@ -23,7 +23,7 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps psmisc initramf
 MODULES = ("nfsv3 nfsv4 xfs crc32c_generic ipvlan veth bridge tcp_diag nvmet_tcp nvme_tcp nvmet_rdma nvme_rdma "
            "iscsi_tcp sd_mod "
            "iscsi_target_mod target_core_iblock target_core_file "
-           "bonding drbd "
+           "bonding drbd sch_ingress cls_bpf "
            "cifs cmac hmac gcm ccm sha256_generic sha512_generic md5 ecb ctr ghash_generic seqiv aes_generic nls_utf8 "
            "dm_mirror dm_raid dm_thin_pool dm_multipath dm_service_time dm_round_robin scsi_dh_alua "
            "raid1 scsi_debug loop i6300esb").split()

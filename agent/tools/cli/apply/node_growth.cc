@@ -53,7 +53,7 @@ std::expected<PoolConfig, std::string> pool_for_growth(const Common& common, con
         if (resource && resource->pool == i) return std::unexpected(conflict.text);
       }
     }
-    for (const auto& [resource, text, keeps_mounted] : rules.storage.outside) {
+    for (const auto& [resource, text, keeps_mounted, is_disk] : rules.storage.outside) {
       if (resource.pool == i) return std::unexpected(text);
     }
     return config->pools[i];

@@ -226,8 +226,8 @@ std::string refuse_without_proof(const InitOptions& options, const PairPlan& pla
     return fence &&
            agent::proof_of_agent(fence->agent.substr(fence->agent.rfind('/') + 1)) != agent::StatusMeaning::unusable;
   };
-  const bool has_proof = (is_usable(plan.against_partner) && is_usable(plan.against_node)) || plan.fences_by_disks ||
-                         !plan.watchdog.empty();
+  const bool has_proof =
+      (is_usable(plan.against_partner) && is_usable(plan.against_node)) || plan.fences_by_disks || plan.leases;
   if (has_proof || std::ranges::count(options.without, "fencing") > 0) return {};
   if (dialog.has_asked() &&
       dialog.ask("Without a fence device, no takeover is automatic. Go on", "no", take_yes_or_no).value_or(false))

@@ -131,7 +131,7 @@ std::string options_json(const PlannedFence& fence) {
 std::string configuration_of(const PairPlan& plan, Side side) {
   const bool here = side == Side::node;
   const auto& fence = here ? plan.against_partner : plan.against_node;
-  const bool leases = !plan.watchdog.empty();
+  const bool leases = plan.leases;
   const bool fences = fence || plan.fences_by_disks;
   std::vector<std::string> parts{
       "  \"$schema\": \"file:///usr/share/hapair/hapair.schema.json\"",

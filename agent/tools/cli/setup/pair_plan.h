@@ -53,7 +53,8 @@ struct PairPlan {
   std::optional<PlannedFence> against_node;
   std::vector<PlannedPool> pools;
   // See protection_plan.h.
-  std::string watchdog{};  // for leases; empty: there are none
+  bool leases = false;
+  std::string watchdog{};  // empty: there is none
   bool fences_by_disks = false;
   bool powers_on = false;
   bool accepts_suspend_risk = false;

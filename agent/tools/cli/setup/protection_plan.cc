@@ -58,6 +58,8 @@ std::optional<agent::StatusMeaning> fence_proof(const PairPlan& plan) {
   return std::max(proof(*plan.against_partner), proof(*plan.against_node));  // the weaker proof
 }
 
+bool fits_gate(const PlannedPool& pool) { return !pool.drbd.empty() && pool.option("transport") != "rdma"; }
+
 // Chooses between fencing by disk reservations and leases, which cannot be combined. Prefers leases if there is no
 // power switch, because only their watchdog can then stop a node whose hapaird hangs.
 void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Choices& choices) {
@@ -65,27 +67,30 @@ void plan_proof(const NodeSurvey& survey, bool leases_wanted, PairPlan& plan, Ch
   const bool reserved = std::ranges::all_of(plan.pools, &PlannedPool::reserved);
   const bool leases_possible = leases_wanted && !plan.mailboxes.empty() && (!proof || agent::ends_node(*proof));
   if (leases_possible && !survey.watchdog.empty() && !(proof && reserved)) {
+    plan.leases = true;
     plan.watchdog = survey.watchdog;
     plan.watchdog_floor = survey.watchdog_floor;
   } else if (reserved) {
     plan.fences_by_disks = true;
     choices.emplace_back(proof ? "The disks fence a node whose power switch does not answer."
                                : "The disks fence a silent node.");
+  } else if (leases_possible && std::ranges::all_of(plan.pools, fits_gate)) {
+    plan.leases = true;
+    choices.emplace_back("Pools run under leases on the mailbox disk. On DRBD, that needs no watchdog.");
   } else if (leases_possible && !proof) {
+    plan.leases = true;
     plan.watchdog = "/dev/watchdog0";  // the only possible proof; hapair check warns that the device is missing
   } else if (leases_possible) {
     choices.emplace_back("There are no leases, because a node has no hardware watchdog.");
   }
   const bool mixed = !reserved && std::ranges::any_of(plan.pools, &PlannedPool::reserved);
-  if (mixed && plan.watchdog.empty() && proof && agent::ends_node(*proof)) {
+  if (mixed && !plan.leases && proof && agent::ends_node(*proof)) {
     plan.fences_by_disks = true;
     choices.emplace_back("If the power switch does not answer, the reserved pools fail over by their disks.");
   }
   if (!plan.watchdog.empty())
     choices.push_back(fmt::format("Pools run under leases on the mailbox disk. Both nodes need {}.", plan.watchdog));
-  if (!plan.watchdog.empty() &&
-      std::ranges::any_of(plan.pools, [](const PlannedPool& pool) { return !pool.drbd.empty(); }))
-    choices.emplace_back("The mailbox disk is the witness of the pools on DRBD.");
+  if (plan.leases && plan.replicates()) choices.emplace_back("The mailbox disk is the witness of the pools on DRBD.");
 }
 
 void plan_client_heartbeats(const NodeSurvey& survey, const ProtectionProbes& probes, PairPlan& plan,
