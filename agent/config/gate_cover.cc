@@ -28,7 +28,9 @@ std::string bypass_of(const ResourceConfig& resource, const Lines& addresses, co
   return {};
 }
 
-std::string bypass_of(const PoolConfig& pool) {
+}  // namespace
+
+std::string gate_bypass(const PoolConfig& pool) {
   if (!drbd_of(pool)) return pool.name.text() + " is not on DRBD";
   const Lines addresses = gated_addresses(pool);
   Usages provided;
@@ -39,8 +41,6 @@ std::string bypass_of(const PoolConfig& pool) {
   }
   return {};
 }
-
-}  // namespace
 
 std::vector<std::string> gated_addresses(const PoolConfig& pool) {
   Lines addresses;
@@ -53,7 +53,7 @@ std::vector<std::string> gated_addresses(const PoolConfig& pool) {
 
 std::string gate_bypass(const PoolList& pools) {
   for (const PoolConfig& pool : pools) {
-    if (std::string why = bypass_of(pool); !why.empty()) return why;
+    if (std::string why = gate_bypass(pool); !why.empty()) return why;
   }
   return {};
 }

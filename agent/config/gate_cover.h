@@ -8,6 +8,7 @@
 namespace hapair::agent {
 
 // Why a pool could go on behind a closed gate, as in "pool-a is not on DRBD". Empty if none could.
+std::string gate_bypass(const PoolConfig& pool);
 std::string gate_bypass(const PoolList& pools);
 bool uses_gate(const AgentConfig& config);
 // The pool's service addresses.

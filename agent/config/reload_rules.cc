@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
-#include "agent/config/gate_cover.h"
 #include "agent/types/drbd/drbd_config.h"
 
 namespace hapair::agent {
@@ -64,10 +63,6 @@ ConfigChange change_between(const AgentConfig& in_force, const AgentConfig& next
         next.source.remark("fencing.devices", next.fencing.devices.empty()
                                                   ? "removing the last fence device requires a restart of hapaird"
                                                   : "adding the first fence device requires a restart of hapaird"));
-  }
-  if (uses_gate(in_force) != uses_gate(next)) {
-    change.by_restart.push_back(
-        next.source.remark("pools", "changes what the lease rests on, which requires a restart of hapaird"));
   }
   if (changes_replication(in_force.pools, next.pools)) {
     change.forbidden = true;

@@ -6,6 +6,7 @@
 #include "agent/base/os/process.h"
 #include "agent/config/config_hash.h"
 #include "agent/config/fence_config.h"
+#include "agent/config/gate_cover.h"
 #include "agent/config/limits.h"
 #include "agent/types/drbd/drbd_config.h"
 #include "agent/types/pool_usages.h"
@@ -78,6 +79,7 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
       plan.vetoes.push_back(veto.name);
       plan.vetoes_time += veto.timeout + kKillAfter + kGiveUpAfter;
     }
+    const bool bypasses_gate = !gate_bypass(pool).empty();
     for (const ResourceConfig& resource : pool.resources) {
       plan.resources.push_back({.name = resource.name,
                                 .type = resource.type,
@@ -91,7 +93,8 @@ EngineConfig engine_config(const AgentConfig& config, std::uint64_t run_id, std:
                                 .definition = definition_hash(without_live_parameters(resource)),
                                 .role = role_of(resource),
                                 .live_settings = definition_hash(resource),
-                                .storage = storage_names(pool, resource, sources)});
+                                .storage = storage_names(pool, resource, sources),
+                                .bypasses_gate = bypasses_gate});
       plan.may_reset_node |= !resource.storage.empty();
     }
     out.pools.push_back(std::move(plan));

@@ -22,17 +22,19 @@ GateService::GateService(sd_event* loop, const Clock& clock, const AgentConfig& 
 
 // A gate that an earlier configuration has left must stay closed until its lease is cancelled, and then be opened.
 void GateService::start() {
-  const std::optional<std::uint32_t> earlier = attached_gate();
-  if (!uses_gate(config_) && !earlier) return;
-  auto gate = GateProgram::load(earlier, clock_);
-  if (gate) gate_ = std::move(*gate);
-  problem_ = gate ? "its filter is not attached yet" : gate.error();
-  wakeup_ = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  if (const std::optional<std::uint32_t> earlier = attached_gate()) open(earlier);
   resources_replaced();
-  if (!gate_) return;
-  changes_ = subscribe_to_changes(RTMGRP_TC);
-  problem_ = attach();
+  if (gate_) problem_ = attach();
   report();
+}
+
+void GateService::open(std::optional<std::uint32_t> earlier) {
+  auto gate = GateProgram::load(earlier, clock_);
+  problem_ = gate ? "its filter is not attached yet" : gate.error();
+  if (!gate) return;
+  gate_ = std::move(*gate);
+  wakeup_ = Fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  changes_ = subscribe_to_changes(RTMGRP_TC);
   upkeep_.emplace(
       loop_,
       [this](const std::stop_token& stop) {
@@ -45,6 +47,7 @@ void GateService::start() {
 }
 
 std::string GateService::attach() {
+  const std::lock_guard one_at_a_time(attaching_);
   std::unique_lock lock(mutex_);
   const std::set<std::string> named = named_;
   lock.unlock();
@@ -78,6 +81,8 @@ void GateService::close_at(const CloseGateAt& command) {
 // This runs amid the engine's commands, so the next round reports to the engine.
 void GateService::resources_replaced() {
   wanted_ = uses_gate(config_);
+  if (wanted_ && !gate_) open(attached_gate());
+  if (!gate_) return;
   if (command_) close_at(*command_);
   const std::lock_guard lock(mutex_);
   for (const PoolConfig& pool : config_.pools) {
@@ -94,7 +99,7 @@ void GateService::set_unreplicated(std::string disk) {
 std::string GateService::problem() const { return !wanted_ ? "" : problem_.empty() ? unreplicated_ : problem_; }
 
 void GateService::report() {
-  const bool covers = wanted_ && gate_ && problem().empty();
+  const bool covers = gate_ && problem_.empty() && unreplicated_.empty();
   if (std::exchange(reported_, covers) != covers) step_(GateSeen{covers});
 }
 

@@ -33,6 +33,7 @@ class GateService {
   [[nodiscard]] std::string problem() const;
 
  private:
+  void open(std::optional<std::uint32_t> earlier);
   std::string attach();
   std::string attach_after_change(const std::stop_token& stop);
   void report();
@@ -49,6 +50,7 @@ class GateService {
   std::optional<GateProgram> gate_;
   Fd changes_;  // of links, addresses and filters
   Fd wakeup_;
+  std::mutex attaching_;
   std::mutex mutex_;  // guards named_
   std::set<std::string> named_;
   std::optional<BackgroundPoll<std::string>> upkeep_;

@@ -139,7 +139,7 @@ inline constexpr auto kRows = std::to_array<FindingKind>({
     {"watchdog-untested", "leases", critical, node, endangers, kNothing, repair,
      "{node} has no lease, because no test has let its watchdog reset it", "run: hapair drill run acceptance"},
     {"gate-unavailable", "leases", warning, node, none, kNothing, repair,
-     "the lease of {node} cannot rest on the packet gate: {detail}", "repair that on {node}; if the kernel lacked BPF, then run there: hapair restart"},
+     "the lease of {node} cannot rest on the packet gate: {detail}", "repair that on {node}; if the kernel lacked BPF, then run there: hapair reload"},
     {"mailbox-trouble", "leases", warning, node, none, kNothing, repair,
      "{detail}", "run on {node}: hapair mailbox check"},
     {"too-few-mailbox-disks", "leases", critical, node, blocks, kNothing, repair,

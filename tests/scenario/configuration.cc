@@ -15,6 +15,7 @@ agent::ChangePools pools_of(std::vector<agent::PoolPlan> plans, const Editions& 
     std::vector<agent::ResourcePlan>& resources = plans[pool].resources;
     for (std::size_t slot = 0; slot <= kLunSlot; ++slot)
       resources[slot].definition = editions.at(pool).definitions.at(slot);
+    resources[kLunSlot].bypasses_gate = true;
     if (editions.at(pool).lun_on_spare) resources[kLunSlot].definition += kOnSpare;
     if (editions.at(pool).has_lun) {
       std::swap(resources[kLunPlace], resources[kLunSlot]);

@@ -107,7 +107,7 @@ void World::tell_gate(NodeIndex node) {
 
 bool World::silenced(NodeIndex node, agent::PoolIndex pool) const {
   const std::optional<Instant>& closes = nodes_[node].gate.at(pool);
-  return closes && now_ >= *closes;
+  return closes && now_ >= *closes && real(node, {pool, kLunSlot}) == RealState::stopped;
 }
 
 bool World::awaits_promotion(NodeIndex node, agent::PoolIndex pool) const {

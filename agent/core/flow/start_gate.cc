@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "agent/core/messages/lease_messages.h"
 #include "agent/core/messages/storage_messages.h"
 
 namespace hapair::agent {
@@ -43,6 +44,13 @@ bool StartGate::advance(Instant now, PoolIndex pool, const WaitingStart& start) 
   const PoolMachine& machine = view_.pools[pool];
   if (!machine.in(PoolState::starting, PoolState::serving)) {
     driver_.withdraw_start(now, id, {});
+    return true;
+  }
+  // A reload has added what the promised lease does not cover, so the partner must cancel that first.
+  if (machine.sequence().plan()[start.resource].bypasses_gate && view_.node_lease.binds(pool) &&
+      view_.store.wanted().pair.bound->gated()) {
+    if (waits_until(now, pool, deadline_of(start))) return false;
+    driver_.withdraw_start(now, id, view_.out.render(pool, msg::LeaseProblem{msg::LeaseCause::terms_changed}));
     return true;
   }
   const bool needs_look = machine.in(PoolState::starting) || !machine.sequence().plan()[start.resource].storage.empty();

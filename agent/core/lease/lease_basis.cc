@@ -39,7 +39,11 @@ void LeaseBasis::close_gate(const CloseGateAt& command) {
 // An earlier release would neither end the replication link nor expect its partner to go on running.
 bool LeaseBasis::gated() const {
   const std::optional<LeaseTerms>& promised = store_.wanted().pair.bound;
-  return gate_covers_ && config_.has_witness() && partner_knows_gate_.value_or(promised && promised->gated());
+  const auto bypasses = [](const PoolPlan& pool) {
+    return std::ranges::any_of(pool.resources, &ResourcePlan::bypasses_gate);
+  };
+  return gate_covers_ && config_.has_witness() && partner_knows_gate_.value_or(promised && promised->gated()) &&
+         std::ranges::none_of(config_.pools, bypasses);
 }
 
 Duration LeaseBasis::configured_duration() const {

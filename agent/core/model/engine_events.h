@@ -343,7 +343,7 @@ struct LeasePreconditions {
     fed_until = other.fed_until;
   }
 };
-// Whether the kernel confirms that the packet gate covers all that this node's pools can send. Sent on a change.
+// Whether the kernel confirms that the packet gate is on every interface, and DRBD below every pool. Sent on a change.
 struct GateSeen {
   bool covers = false;
 };

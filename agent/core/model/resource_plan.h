@@ -26,6 +26,7 @@ struct ResourcePlan {
   ResourceRole role = ResourceRole::other;
   std::uint64_t live_settings = 0;     // a hash of the parameters that another start applies while it runs
   std::vector<StorageName> storage{};  // what it starts from
+  bool bypasses_gate = false;          // its pool could go on behind a closed packet gate
 };
 
 struct SequenceLimits {

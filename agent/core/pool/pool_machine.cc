@@ -360,11 +360,13 @@ DiskCare PoolMachine::disk_care(ResourceAction action) const {
 
 void PoolMachine::run_action(Instant now, const RunAction& run) {
   const ResourceId id{index_, run.resource};
+  const std::optional<LeaseTerms>& promised = store_.wanted().pair.bound;
+  const bool bypasses_gate = promised && promised->gated() && sequence_.plan()[run.resource].bypasses_gate;
   if (run.action == ResourceAction::monitor) {
     out_.send(RunResource::monitor(id, run.timeout));
   } else if (run.action == ResourceAction::stop) {
     out_.send(RunResource::stop(id, run.timeout, disk_care(run.action)));
-  } else if (const auto proof = StorageProof::from_plan(config_.pools[index_])) {
+  } else if (const auto proof = StorageProof::from_plan(config_.pools[index_]); proof && !bypasses_gate) {
     out_.send(proof->start(id, run.timeout, disk_care(run.action)));
   } else {
     waiting_starts_.push_back({run.resource, run.timeout, now});

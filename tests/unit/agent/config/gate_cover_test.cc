@@ -6,7 +6,6 @@
 #include <fstream>
 
 #include "agent/config/limits.h"
-#include "agent/config/reload_rules.h"
 #include "tests/unit/agent/config/agent_config_file.h"
 
 namespace hapair::agent {
@@ -57,9 +56,8 @@ TEST_F(GateCover, NamesWhatCouldBypassIt) {
   EXPECT_EQ(bypass_in(example_), "shared is not on DRBD");
 }
 
-TEST_F(GateCover, APoolThatBypassesItNeedsAWatchdogAndARestart) {
+TEST_F(GateCover, APoolThatBypassesItNeedsAWatchdog) {
   nlohmann::json file = with("systemd:database.service", nlohmann::json::object());
-  EXPECT_EQ(change_between(load(example_).value(), load(file).value()).by_restart.size(), 1U);
   file["ccm"].erase("watchdog");
   EXPECT_THAT(only_problem(file), testing::HasSubstr("because pool-a/more may reach"));
 }
