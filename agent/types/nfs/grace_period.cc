@@ -21,6 +21,7 @@ namespace hapair::files {
 namespace {
 
 constexpr int kShortLeaseS = 20;
+constexpr int kKernelDefaultS = 90;
 constexpr const char* kLeaseTime = "/proc/fs/nfsd/nfsv4leasetime";
 constexpr const char* kGraceTime = "/proc/fs/nfsd/nfsv4gracetime";
 
@@ -41,7 +42,6 @@ std::optional<int> previous_lease_s(const std::string& state_folder) {
 }  // namespace
 
 void set_short_lease(const std::string& state_folder, Changes& changes) {
-  constexpr int kKernelDefaultS = 90;
   constexpr int kKernelLimitS = 3600;
   if (!path_exists(database_in(state_folder)))
     std::ignore = replace_entry(lease_file(state_folder), "", Durability::on_disk);
@@ -70,5 +70,7 @@ void follow_grace_period(const std::string& state_folder) {
   if (has_ended) Changes().write("/proc/fs/lockd/nlm_end_grace", "Y\n");
   if (has_ended && is_stored) ::unlink(start_mark().c_str());
 }
+
+bool has_short_lease() { return parse_number<int>(value_in(kLeaseTime)).value_or(0) < kKernelDefaultS; }
 
 }  // namespace hapair::files

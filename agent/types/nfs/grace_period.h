@@ -14,5 +14,8 @@ namespace hapair::files {
 void set_short_lease(const std::string& state_folder, Changes& changes);
 // Call while nfsd runs. Records its lease, and ends lockd's grace period with that of NFSv4.
 void follow_grace_period(const std::string& state_folder);
+// Call while nfsd runs. A short lease also ends during an outage of this node's own address, so its end does not show
+// that a client has left.
+bool has_short_lease();
 
 }  // namespace hapair::files

@@ -194,7 +194,8 @@ class NfsServer final : public PoolServer {
     // While nfsd is down, unlock_filesystem can crash Linux 6.9 to 6.12.65.
     if (has_own_nfsd && nfsd_runs()) {
       follow_grace_period(places_.state);
-      if (server_processes().contains("nfsdcld")) std::ignore = keep_client_records(std::chrono::seconds(0));
+      if (server_processes().contains("nfsdcld"))
+        std::ignore = keep_client_records(has_short_lease() ? kLongestAbsence : std::chrono::minutes(0));
       // Before nfsd stops: Linux 6.1 keeps a client that still has NFSv3 locks, and would not monitor it again.
       for (const std::string& point : pool_mounts(places_))
         Changes().write("/proc/fs/nfsd/unlock_filesystem", point + "\n");

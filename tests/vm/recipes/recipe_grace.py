@@ -1,7 +1,24 @@
 """An NFS pool's lease and grace period as the kernel has them, and a monitor beside a hung daemon."""
 
-from driver import expect, wait
+from driver import LONG_S, expect, wait
 from vm.recipes.recipe_grants import REJECTED, restart
+from vm.recipes.recipe_lab import IN_CLIENT
+
+
+def check_lock_after_address_outage(machine, resources, pool):
+    """The client is present all the time, but cannot renew its lease while the server has no address."""
+    server = [each["name"] for each in resources.resources].index("nfs")
+    locked = f'grep -q "POSIX.*:$(stat -c %i {pool.directory}/outage.lock) " /proc/locks'
+    machine.must(f"{IN_CLIENT} mount -t nfs -o vers=4.2 {pool.address}:{pool.directory} /mnt", LONG_S)
+    machine.must(f"{IN_CLIENT} sh -c 'exec 9>>/mnt/outage.lock; flock 9; exec sleep infinity' >/dev/null 2>&1 & "
+                 "echo $! >/root/lockers")
+    wait("the client has its lock", lambda: machine.holds(locked), 60)
+    resources.act("stop", resources.resources[:server:-1])
+    expired = f"{pool.inside} sh -c 'grep -q \"status: courtesy\" /proc/fs/nfsd/clients/*/info'"
+    wait("the client's lease ends", lambda: machine.holds(expired), 90)
+    restart(resources)
+    wait("the client reclaims its lock", lambda: machine.holds(locked), 90)
+    machine.script(f"kill $(cat /root/lockers)\n{IN_CLIENT} umount --lazy /mnt")
 
 
 def check_grace_times(machine, resources, pool):
@@ -19,6 +36,7 @@ def check_grace_times(machine, resources, pool):
         return times()
 
     expect(times_after("true") == ["20", "20"], "a new pool has a lease and a grace period of 20 s")
+    check_lock_after_address_outage(machine, resources, pool)
     expect(times_after(f"echo 20 0 >{record}") == ["20", "90"], "the grace period covers an unknown previous lease")
     expect(times_after("true") == ["20", "90"], "it still does if that grace period was cut short")
     machine.must(f"{pool.inside} sh -c 'kill -STOP $(pgrep --ns $$ --nslist net rpc.mountd)'")
