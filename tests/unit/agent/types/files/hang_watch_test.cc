@@ -18,7 +18,7 @@ class HangWatchTest : public testing::Test {
     while (daemon_ == 0) ::pause();
     wait_until_it_sleeps();
   }
-  ~HangWatchTest() override {
+  void TearDown() override {
     ::kill(daemon_, SIGKILL);
     ::waitpid(daemon_, nullptr, 0);
   }
