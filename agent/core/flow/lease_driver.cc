@@ -42,7 +42,7 @@ void LeaseDriver::bar_addresses(Instant now, PoolIndex pool) {
 }
 
 // Held writes block the stop of a pool that the partner has taken, and only a reset discards them. A tested watchdog
-// does that by itself.
+// resets the node automatically.
 void LeaseDriver::reset_if_stuck(Instant now, PoolIndex pool) {
   const bool stuck = view_.copy_leases.applies(pool) && !view_.basis.has_tested_watchdog() &&
                      view_.node_lease.lost(now, pool) && view_.copies.own(pool).in_use;
