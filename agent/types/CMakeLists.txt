@@ -47,8 +47,6 @@ hapair_library(hapair_agent_file_actions UNITY
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_agent_superblock)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)
-# Each monitor starts it, so it loads only the libraries that it calls.
-target_link_options(hapair-files PRIVATE -Wl,--as-needed)
 
 hapair_library(hapair_agent_block UNITY
   SOURCES block/backing_disks.cc block/configfs.cc block/target_settings.cc iscsi/chap_file.cc iscsi/lio_target.cc
@@ -57,3 +55,6 @@ hapair_library(hapair_agent_block UNITY
   LINKS fmt::fmt hapair_agent_os Threads::Threads
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_ccm_base)
 hapair_program(hapair-block IN agent/block SOURCES block/program/main.cc LINKS hapair_agent_block)
+# Each monitor starts one of them, so they load only the libraries that they call.
+target_link_options(hapair-files PRIVATE -Wl,--as-needed)
+target_link_options(hapair-block PRIVATE -Wl,--as-needed)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
 #include "agent/base/os/process_table.h"
 
@@ -11,12 +12,14 @@ namespace {
 constexpr int kMaxRunningChecks = 2;
 // A rehearsal starts programs, so only every third check includes it.
 constexpr Duration kRehearsalInterval = std::chrono::seconds(50);
+constexpr Duration kDiskInterval = std::chrono::seconds(17);
+constexpr Duration kSlowSharedCheck = std::chrono::seconds(1);
 
 // LVM's and ZFS's programs read every disk, so they run less often.
 Duration check_interval(const std::vector<Need>& needs, bool has_gaps) {
   if (needs.empty()) return has_gaps ? std::chrono::seconds(3) : kRehearsalInterval;
   if (needs.back().kind >= Need::Kind::volume_group) return std::chrono::seconds(has_gaps ? 15 : 50);
-  return std::chrono::seconds(has_gaps ? 3 : 17);
+  return has_gaps ? std::chrono::seconds(3) : kDiskInterval;
 }
 
 }  // namespace
@@ -77,17 +80,59 @@ void ReadinessWatch::poll() {
     Pool& pool = pools_[i];
     if (pool.running || clock_.now() < pool.due) continue;
     if (pool.blocked_group != 0 && group_exists(pool.blocked_group)) continue;
-    std::vector<Need> needs = pool.reported;
-    needs.insert(needs.end(), pool.needs.begin(), pool.needs.end());
-    std::ranges::sort(needs);  // the disks come last, so that no other hang is blamed on them
+    if (pool.can_share(clock_.now()) && awaits_shared_check()) continue;
+    pool.in_shared_check = false;
     const bool rehearses = clock_.now() >= pool.rehearsal_due;
     if (rehearses) pool.rehearsal_due = clock_.now() + kRehearsalInterval;
     pool.began = clock_.now();
     pool.due = Instant::max();
-    pool.running = runner_.run(readiness_call(program_, needs, rehearses ? pool.resources : "", pool.owners),
+    pool.running = runner_.run(readiness_call(program_, pool.all_needs(), rehearses ? pool.resources : "", pool.owners),
                                std::bind_front(&ReadinessWatch::on_result, this, i, rehearses));
     ++running;
   }
+}
+
+// The disks come last, so that no other hang is blamed on them.
+std::vector<Need> ReadinessWatch::Pool::all_needs() const {
+  std::vector<Need> all = reported;
+  all.insert(all.end(), needs.begin(), needs.end());
+  std::ranges::sort(all);
+  return all;
+}
+
+bool ReadinessWatch::Pool::can_share(Instant now) const {
+  return checked && gaps.empty() && !suspect && !running && due != Instant{} && now < rehearsal_due &&
+         check_interval(needs, false) == kDiskInterval;
+}
+
+bool ReadinessWatch::awaits_shared_check() {
+  const Instant now = clock_.now();
+  if (shared_.running) return now < shared_.began + kSlowSharedCheck;
+  if (now < shared_.allowed_from || (shared_.blocked_group != 0 && group_exists(shared_.blocked_group))) return false;
+  std::set<Need> needs;
+  OwnerFacts owners;
+  for (Pool& pool : pools_) {
+    pool.in_shared_check = pool.can_share(now);
+    if (!pool.in_shared_check) continue;
+    for (Need& need : pool.all_needs()) needs.insert(std::move(need));
+    owners.insert(pool.owners.begin(), pool.owners.end());
+  }
+  shared_.began = now;
+  shared_.running = runner_.run(readiness_call(program_, {needs.begin(), needs.end()}, "", owners),
+                                std::bind_front(&ReadinessWatch::on_shared_result, this));
+  return true;
+}
+
+void ReadinessWatch::on_shared_result(const ProcessResult& result) {
+  const bool passed = readiness_in(result).gaps.empty();
+  shared_.blocked_group = result.left_behind;
+  if (!passed) shared_.allowed_from = clock_.now() + kDiskInterval;
+  for (Pool& pool : pools_) {
+    if (!std::exchange(pool.in_shared_check, false) || !pool.can_share(clock_.now())) continue;
+    pool.due = passed ? std::min(shared_.began + kDiskInterval, pool.rehearsal_due) : clock_.now();
+  }
+  const std::unique_ptr<RunningProcess> ended = std::move(shared_.running);
+  if (!passed) poll();
 }
 
 // A new gap must be seen twice, because the partner may be changing the metadata that the check reads. A read that

@@ -1,4 +1,5 @@
-// Repeats each pool's readiness check in the background, and keeps the results.
+// Repeats each pool's readiness check in the background, and keeps the results. Between their rehearsals, the pools
+// that were ready share one check. If that finds anything or is slow, each pool gets its own.
 #pragma once
 
 #include <cstdint>
@@ -51,11 +52,24 @@ class ReadinessWatch {
     Instant began{};
     int blocked_group = 0;  // the process group of a check that hangs in the kernel
     std::unique_ptr<RunningProcess> running{};
+    bool in_shared_check = false;
 
+    [[nodiscard]] std::vector<Need> all_needs() const;
+    [[nodiscard]] bool can_share(Instant now) const;
     // Also if a check is running now.
     void ask_again() { due = rehearsal_due = {}; }
   };
 
+  struct SharedCheck {
+    Instant began{};
+    Instant allowed_from{};
+    int blocked_group = 0;
+    std::unique_ptr<RunningProcess> running{};
+  };
+
+  // Starts the shared check if it may run. Returns whether a pool that is due should wait for it.
+  bool awaits_shared_check();
+  void on_shared_result(const ProcessResult& result);
   void on_result(PoolIndex index, bool rehearsed, const ProcessResult& result);
 
   const Clock& clock_;
@@ -63,6 +77,7 @@ class ReadinessWatch {
   std::string program_;
   std::function<void()> changed_;
   std::vector<Pool> pools_;
+  SharedCheck shared_;
 };
 
 }  // namespace hapair::agent

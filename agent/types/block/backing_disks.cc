@@ -7,8 +7,8 @@
 #include <cstring>
 #include <set>
 #include "agent/base/os/folders.h"
-#include "agent/base/os/run_to_end.h"
 #include "agent/types/block/client_volumes.h"
+#include "agent/types/files/child.h"
 #include "ccm/base/direct_io.h"
 
 namespace hapair::block {
@@ -19,9 +19,10 @@ constexpr useconds_t kOpenPauseUs = 10'000;
 constexpr int kTriesPerNaming = 100;
 
 Outcome run_tool(const std::vector<std::string>& words) {
-  const agent::ProcessResult ran = agent::run_attached(words, std::chrono::seconds(30));
-  if (ran.succeeded()) return {};
-  return std::unexpected(words.front() + " failed: " + ran.reason + ran.err);
+  files::Child tool(words);
+  if (!tool.ends_within(std::chrono::seconds(30))) return std::unexpected(words.front() + " timed out");
+  if (const auto ran = tool.wait(); !ran) return std::unexpected(ran.error());
+  return {};
 }
 
 // udev leaves a volume unnamed if ZFS has refused to open it.

@@ -16,7 +16,7 @@ class Child {
   explicit Child(std::vector<std::string> words, int input = -1);
   // Its output, or why it has failed. For a daemon, this returns once it has gone into the background.
   std::expected<std::string, std::string> wait();
-  // Kills it if it does not end in time, and then returns false. Call wait() afterwards.
+  // Kills it if it does not end in time, and then returns false. wait() would then block until it has ended.
   [[nodiscard]] bool ends_within(std::chrono::milliseconds limit) const;
   // Also after a failure.
   [[nodiscard]] std::string output() const;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include "agent/base/os/run_to_end.h"
 #include "agent/storage/mount_table.h"
+#include "agent/types/files/child.h"
 #include "agent/types/files/settings.h"
 #include "agent/types/files/volume_name.h"
 
@@ -43,11 +43,10 @@ std::expected<void, std::string> ensure_dataset_sync(const std::vector<std::stri
   const std::vector<std::string> names = exported_datasets(devices, folder);
   if (names.empty() || least == DatasetSync::any) return {};
   // hapaird ends a start at its own timeout.
-  const Duration limit = caller == SyncCaller::monitor ? std::chrono::seconds(4) : std::chrono::hours(1);
-  const auto failure = [](const agent::ProcessResult& ran, const std::string& what) {
-    using Result = std::expected<void, std::string>;
-    if (ran.end == agent::ProcessResult::End::timed_out) return Result();
-    return Result(std::unexpect, "cannot make " + what + " keep acknowledged writes: " + objection_of(ran, "zfs"));
+  const std::chrono::seconds limit = caller == SyncCaller::monitor ? std::chrono::seconds(4) : std::chrono::hours(1);
+  const auto failure = [](const std::expected<std::string, std::string>& ran, const std::string& what) {
+    return std::unexpected("cannot make " + what + " keep acknowledged writes: " +
+                           (ran ? "zfs does not list it" : ran.error()));
   };
   std::vector<std::string> query{"zfs", "get", "-H", "-o", "name,value", "--", "sync"};
   for (const std::string& name : names) {
@@ -55,8 +54,10 @@ std::expected<void, std::string> ensure_dataset_sync(const std::vector<std::stri
     if (without_partition(name) != name) query.push_back(without_partition(name));
   }
   // It fails for a partition's name, but still lists the others.
-  const agent::ProcessResult listed = agent::run_attached(query, limit);
-  const std::map<std::string, std::string> values = sync_values_in(listed.out);
+  Child listing(query);
+  if (!listing.ends_within(limit)) return {};
+  const auto listed = listing.wait();
+  const std::map<std::string, std::string> values = sync_values_in(listing.output());
   std::vector<std::string> change;
   for (const std::string& name : names) {
     const auto found = values.contains(name) ? values.find(name) : values.find(without_partition(name));
@@ -67,9 +68,10 @@ std::expected<void, std::string> ensure_dataset_sync(const std::vector<std::stri
   if (change.empty()) return {};
   const std::string first = change.front();
   change.insert(change.begin(), {"zfs", "set", least == DatasetSync::always ? "sync=always" : "sync=standard"});
-  const agent::ProcessResult set = agent::run_attached(change, limit);
-  if (set.succeeded()) return {};
-  return failure(set, first);
+  Child setting(change);
+  if (!setting.ends_within(limit)) return {};
+  if (const auto set = setting.wait(); !set) return failure(set, first);
+  return {};
 }
 
 }  // namespace hapair::files
