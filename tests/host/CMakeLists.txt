@@ -25,6 +25,7 @@ foreach(group Tolerance Proof BadDevices)
   hapair_host_test(host.fencing.${group} fencing_test.py ${group})
 endforeach()
 hapair_host_test(host.power-off ../system/power_off_test.py)
+hapair_host_test(host.hung-target ../system/hung_target_test.py)
 hapair_host_test(host.local-accounts ../system/local_accounts_test.py)
 hapair_host_test(host.wrong-disk ../system/wrong_disk_test.py)
 hapair_host_test(host.wrong-bmc ../system/wrong_bmc_test.py)
@@ -105,7 +106,7 @@ set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
 # These test the tools of the demo and of the other tests, and not the product.
 set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup host.command-lines
   PROPERTIES LABELS long-host)
-set_tests_properties(host.access host.endurance PROPERTIES LABELS long-host TIMEOUT 1200)
+set_tests_properties(host.access host.endurance host.hung-target PROPERTIES LABELS long-host TIMEOUT 1200)
 # The longest tests start first.
 set_tests_properties(host.split host.truth.short host.rules.commands host.wrong-bmc host.acceptance PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak

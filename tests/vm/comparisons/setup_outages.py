@@ -9,12 +9,13 @@ from driver import LONG_S, expect, show, wait
 from vm.comparisons import expert_pacemaker
 from vm.comparisons.stack_outage import longest_pauses, spread, write_times
 from vm.labs.failure_lab import ReplicatingServer
+from vm.labs.nvme_site import NvmeArray
 from vm.labs.site_lab import MAILBOX, PATIENT_CLIENTS, SiteLab
 from vm.labs.stack_pair import Pool, StackPair
 
 # By name: the storage, and the options of hapair init.
 SETUPS = {"reserved-disks": ("disk", ""), "mailbox-disk": ("disk", f"--mailbox {MAILBOX} --without reservations"),
-          "drbd-witness": ("drbd", f"--mailbox {MAILBOX}")}
+          "drbd-witness": ("drbd", f"--mailbox {MAILBOX}"), "reserved-nvme": ("disk", "")}
 FAULTS = ("move", "power-off", "hang", "cord")
 # Each node fails more often than the default limit allows, and the pools stay where they are.
 EDITS = """-e 's/"fencing": {/&"limit": 0,/' -e 's/"pools":/"giveback": {"automatic": false}, &/'"""
@@ -33,6 +34,10 @@ class ComparisonLab(SiteLab):
     def add_files(self, root):
         root.install_modules(*expert_pacemaker.MODULES)
         root.run("systemctl", "disable", "nfs-server", "sbd")
+
+
+class NvmeComparisonLab(NvmeArray, ComparisonLab):
+    pass
 
 
 class UnderHapair:
@@ -139,12 +144,12 @@ class Comparison:
             victim.wait_multi_user()
         return figures
 
-    def measure(self, system):
+    def measure(self, system, trials):
         wait("a node serves the pools", lambda: system.is_ready(self.lab.alpha) and self.owner())
         self.start_writers(system)
         for fault in self.given.fault or FAULTS:
-            columns = zip(*[self.trial(system, fault) for _ in range(self.given.trials)])
-            print(f"| {fault} | {system.name} | {' | '.join(map(spread, columns))} |", flush=True)
+            columns = zip(*[self.trial(system, fault) for _ in range(trials)])
+            print(f"| {fault} | {system.name} | {trials} | {' | '.join(map(spread, columns))} |", flush=True)
         wait("both nodes are ready", lambda: system.is_ready(self.lab.alpha))
         self.pair.verify()
         self.lab.client.must(f"umount /mnt/{system.name}-nfs", LONG_S)
@@ -157,25 +162,27 @@ class Comparison:
         show(f"a short program takes {(time.monotonic() - between) / (between - began):.0f} times as long in a node")
 
     def run(self):
-        setup, options = self.given.setup, SETUPS[self.given.setup][1]
+        setup, options = self.given.setup.replace("nvme", "disks"), SETUPS[self.given.setup][1]
         self.show_slowdown()
         told = self.pair.set_up(f"{self.lab.fence_options()} --without power-on {options}", EDITS)
         expect(told["setup"]["text"] == f"Setup: {setup}", f"hapair init has chosen {setup}")
         self.log_in()
-        print(f"Seconds, min / median / max, n = {self.given.trials}. The nodes fail in turn.\n"
-              "| Fault | System | The start begins | It ends | NFS | iSCSI, default | iSCSI, as printed |")
-        self.measure(UnderHapair())
-        cluster = expert_pacemaker.ExpertPacemaker(self.lab, self.files, self.luns, has_sbd=bool(options))
-        cluster.start()
-        self.measure(UnderPacemaker(cluster))
+        print("Seconds, min / median / max. The nodes fail in turn.\n"
+              "| Fault | System | n | The start begins | It ends | NFS | iSCSI, default | iSCSI, as printed |")
+        self.measure(UnderHapair(), self.given.trials)
+        if self.given.peer_trials != 0:
+            cluster = expert_pacemaker.ExpertPacemaker(self.lab, self.files, self.luns, self.lab.alpha.has_watchdog)
+            cluster.start()
+            self.measure(UnderPacemaker(cluster), self.given.peer_trials or self.given.trials)
 
 
 def measure(lab, built, given):
     built(given.preset, "ccm/all", "agent/all")
-    storage, options = SETUPS[given.setup]
+    storage = SETUPS[given.setup][0]
+    kind = NvmeComparisonLab if given.setup == "reserved-nvme" else ComparisonLab
     pools = [Pool("files", "alpha", "nfs", storage, "10.9.1.101", fstype="ext4"),
              Pool("luns", "alpha", "iscsi", storage, "10.9.1.103")]
-    with ComparisonLab(lab.folder, pools, mailbox=bool(options), local_bytes=128 << 20) as site:
+    with kind(lab.folder, pools, mailbox=given.setup != "reserved-disks", local_bytes=128 << 20) as site:
         paths = site.set_up(given.preset)
         Comparison(site, [replace(pool, disk=paths.get(pool.name, "")) for pool in pools], given).run()
     return 0

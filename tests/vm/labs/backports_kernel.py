@@ -5,6 +5,8 @@ from pathlib import Path
 from vm.labs.kernel import Kernel
 from vm.labs.release import apt_options, output, unpack
 
+LIBRARIES = ("sha256_generic", "sha512_generic", "ghash_generic", "aes_generic")
+
 
 class BackportsKernel(Kernel):
     suite = "trixie-backports"
@@ -22,4 +24,5 @@ class BackportsKernel(Kernel):
             kernel.symlink_to(f"../usr/lib/modules/{self.version}/vmlinuz")
 
     def files_of(self, *modules):
-        return super().files_of(*(name for name in modules if not name.startswith("crc32")))
+        """Later kernels have these algorithms in libraries."""
+        return super().files_of(*(name for name in modules if not name.startswith("crc32") and name not in LIBRARIES))

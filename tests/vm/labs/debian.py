@@ -14,7 +14,7 @@ PACKAGES = ("systemd systemd-sysv udev dbus kmod iproute2 procps rdma-core ibver
             "initramfs-tools busybox zstd dracut-core cpio kexec-tools "
             # What a storage node runs besides: a boot is as long as its system is.
             "openssh-server ifupdown cron rsyslog chrony lvm2 nfs-kernel-server tgt").split()
-DISK_SIZE = "1600M"
+DISK_SIZE = "3G"  # sparse
 
 
 def packed(packages):

@@ -233,8 +233,9 @@ class FailureLab(StackLab):
         self.on_servers(PoweredServer.wait_multi_user)
         if not self.reservable:
             return {disk: f"/dev/disk/by-id/virtio-{disk}" for disk in disks}
-        if not disks:
-            return {}
+        return self.share(disks) if disks else {}
+
+    def share(self, disks):
         self.client.must(f"/root/share_disks {ARRAY_ADDRESS} {' '.join(disks)}", LONG_S)
         return self.log_in(disks)
 

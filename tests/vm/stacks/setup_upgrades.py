@@ -1,4 +1,5 @@
-"""A rolling upgrade of a setup with BMCs, in which each node loses mains power while the releases differ."""
+"""A rolling upgrade of a setup with BMCs, in which each node loses mains power while the releases differ,
+and one afterwards."""
 
 from driver import LONG_S
 from vm.drbd.drbd_witness import WitnessCases, WitnessLab
@@ -14,7 +15,7 @@ class Upgrade:
     def upgrade_with_mains_losses(self):
         alpha, beta = self.lab.servers
         self.set_up()
-        for server, victims in ((beta, (beta, alpha)), (alpha, ())):
+        for server, victims in ((beta, (beta, alpha)), (alpha, (alpha,))):
             upgrade(server)
             self.wait_redundant()
             for victim in victims:
