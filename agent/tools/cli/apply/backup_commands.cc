@@ -21,7 +21,7 @@ struct BackupOptions {
 };
 
 std::expected<Backup, Failure> collect_backup(const Common& common, const ApplyOptions& options) {
-  const auto pair = contact_partner(common, options.via);
+  const auto pair = contact_pair(common, options);
   const auto request = pair ? request_for(common, *pair, pair->text) : std::unexpected(pair.error());
   if (!request) return std::unexpected(request.error());
   const std::array nodes{PairNode(common, pair->own.node), pair->partner};

@@ -6,7 +6,6 @@
 #include "agent/core/model/transitions.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/apply_report.h"
-#include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_growth.h"
 #include "agent/tools/render/answer.h"
 #include "ccm/base/enum_text.h"
@@ -40,8 +39,7 @@ std::string size_problem(const std::array<PairNode, 2>& nodes, const std::array<
 ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const GrowOptions& options) {
   const std::array nodes{PairNode(common, pair.config.pair.node.text()), pair.partner};
   ApplyReport report(common, {nodes[0].name(), nodes[1].name()}, options.apply.dry_run, "repeat the command");
-  const auto lock = options.apply.dry_run ? Fd() : lock_configuration(common, std::chrono::seconds(20));
-  const auto pool = lock ? pool_to_grow(common, options.pool) : std::unexpected(lock.error());
+  const auto pool = pool_to_grow(common, options.pool);
   if (!pool) return report.refuse(Exit::failed, {pool.error()});
   const std::size_t owner = pool->state() == agent::PoolState::serving ? kOwnNode : kPartnerNode;
   const std::vector<OrderedStep> steps{
@@ -88,7 +86,7 @@ ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const G
 void add_pool_grow(CommandLine& line, arguments::Command group) {
   const auto options = std::make_shared<GrowOptions>();
   const auto run = [&line, options] {
-    const auto pair = contact_partner(line.common(), options->apply.via);
+    const auto pair = contact_pair(line.common(), options->apply);
     if (!pair) return complain(line.common(), pair.error());
     const ApplyOutcome outcome = grow_on_pair(line.common(), *pair, *options);
     if (line.common().json) print_json(outcome.json);

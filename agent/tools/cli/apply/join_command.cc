@@ -109,7 +109,7 @@ std::expected<ApplyRequest, std::string> join_request(const Common& common, cons
 Exit join_partner(const Common& common, const JoinOptions& options) {
   if (!options.bmc.empty() && !options.fence.empty())
     return complain(common, {Exit::usage, "give either --bmc or --fence"});
-  const auto pair = contact_partner(common, options.apply.via);
+  const auto pair = contact_pair(common, options.apply);
   if (!pair) return complain(common, pair.error());
   const auto request = join_request(common, *pair, options);
   if (!request) return complain(common, {Exit::failed, request.error() + ". Nothing was changed"});

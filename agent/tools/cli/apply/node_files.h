@@ -53,7 +53,7 @@ bool set_owner(const std::string& path, const FileAttributes& attributes);
 std::expected<void, std::string> create_file(const std::string& path, const std::string& content,
                                              const FileAttributes& attributes);
 
-// Excludes other runs on this node for as long as the descriptor is open.
+// Excludes the steps of other runs on this node for as long as the descriptor is open. A step can outlast its run.
 std::expected<Fd, std::string> lock_configuration(const Common& common, Duration wait_limit);
 
 }  // namespace hapair::cli

@@ -19,6 +19,7 @@
 #include "agent/tools/cli/apply/disk_evidence.h"
 #include "agent/tools/cli/apply/initramfs.h"
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/apply/pair_lock.h"
 #include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
@@ -162,6 +163,7 @@ void check_delivery(const Common& common, const Delivery& delivery, const agent:
 
 NodeIdentity identify_node(const Common& common) {
   NodeIdentity identity;
+  identity.changing = PairLock::is_taken_here(common);  // first, so that a finished change shows in the rest
   identity.file_fingerprint = ccm::fingerprint_of_file(common.config);
   if (identity.file_fingerprint.empty()) return identity;
   if (const OptionalStatus status = optional_status(common)) {

@@ -51,8 +51,10 @@ struct NodeIdentity {
   std::string own_text;            // its configuration as a file for this node alone, without the pools
   std::vector<std::string> pools;  // that hapaird runs with
   bool running = false;            // hapaird answers
+  bool changing = false;           // a command there has the pair's lock
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeIdentity, pair, node, file_fingerprint, own_text, pools, running)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodeIdentity, pair, node, file_fingerprint, own_text, pools, running,
+                                                changing)
 
 // What one node is to have.
 struct Delivery {

@@ -38,8 +38,6 @@ class PairApply {
         report_(common, {nodes_[0].name(), nodes_[1].name()}, options.dry_run, request.repeat_with) {}
 
   ApplyOutcome run() {
-    const auto lock = options_.dry_run ? Fd() : lock_configuration(common_, std::chrono::seconds(20));
-    if (!lock) return report_.refuse(Exit::failed, {lock.error()});
     if (const auto problems = plan_both(); !problems.empty()) return report_.refuse(Exit::configuration, problems);
     if (const std::string conflict = find_conflict(); !conflict.empty())
       return report_.refuse(Exit::failed, {conflict});
@@ -101,7 +99,7 @@ class PairApply {
         delivery.attributes[kConfigurationAttributes] = request_.partner_file.value_or(attributes_of(file));
       delivery.key_fingerprint = key_file_fingerprint(key_file);
       delivery.file_fingerprint = (node == kOwnNode ? pair_.own : pair_.theirs).file_fingerprint;
-      // Runs on both nodes at once wait for each other's lock, so one of them gives up first.
+      // 0.5.0 does not take the pair's lock. A run there and this one wait for each other, so one gives up first.
       delivery.lock_wait_s = nodes_[kOwnNode].name() < nodes_[kPartnerNode].name() ? 30 : 10;
       delivery.replaces_server = request_.replaces_server;
       delivery.restores = request_.restores;
@@ -264,32 +262,50 @@ std::expected<PairContact, Failure> own_contact(const Common& common, const std:
   return PairContact{std::move(*config), *text, *own, PairNode(common, name, PartnerShell(common, via, name)), {}};
 }
 
-}  // namespace
+// A partner that is only cut off could still take over with its old file.
+std::string why_not_down(const Common& common, const agent::AgentConfig& config) {
+  if (!config.shared_file) return "--partner-down needs one file for both nodes, which hapair apply makes";
+  const OptionalStatus status = wait_for_partner_down(common);
+  if (!status) return status.error();
+  if (status->partner_status().known_down()) return {};
+  if (const std::string& evidence = status->partner_status().life_evidence(); !evidence.empty())
+    return fmt::format("{} {}, so it is not down", status->partner(), evidence);
+  return fmt::format(
+      "{0} is {1}, and not proven to be down. If it runs, leave out "
+      "--partner-down; if it has no power, first run: hapair confirm-down {0}",
+      status->partner(), status->partner_status().verdict());
+}
 
-std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via) {
-  auto pair = own_contact(common, via);
+// `first` is only for reaching the partner. The file is read again once nobody else can change it.
+std::expected<PairContact, Failure> locked_contact(const Common& common, const ApplyOptions& options,
+                                                   const PairContact& first) {
+  auto pair_lock =
+      PairLock::take(common, first.config.pair.node.text(), options.partner_down ? nullptr : &first.partner);
+  if (!pair_lock) return unchanged(Exit::failed, pair_lock.error());
+  auto node_lock = lock_configuration(common, std::chrono::seconds(20));
+  if (!node_lock) return unchanged(Exit::failed, node_lock.error());
+  auto pair = own_contact(common, options.via);
   if (!pair) return pair;
-  auto theirs = pair->partner.identify();
-  if (!theirs) return unchanged(Exit::failed, pair->partner.name() + ": " + theirs.error());
-  pair->theirs = std::move(*theirs);
+  pair->theirs = pair_lock->partner();
+  pair->pair_lock = std::move(*pair_lock);
+  pair->node_lock = std::move(*node_lock);
   return pair;
 }
 
-// A partner that is only cut off could still take over with its old file.
+}  // namespace
+
 std::expected<PairContact, Failure> contact_pair(const Common& common, const ApplyOptions& options) {
-  if (!options.partner_down) return contact_partner(common, options.via);
   auto pair = own_contact(common, options.via);
+  if (pair && !options.dry_run) pair = locked_contact(common, options, *pair);
   if (!pair) return pair;
-  if (!pair->config.shared_file)
-    return unchanged(Exit::failed, "--partner-down needs one file for both nodes, which hapair apply makes");
-  const OptionalStatus status = wait_for_partner_down(common);
-  if (!status) return unchanged(Exit::failed, status.error());
-  if (status->partner_status().known_down()) return pair;
-  if (const std::string& evidence = status->partner_status().life_evidence(); !evidence.empty())
-    return unchanged(Exit::failed, fmt::format("{} {}, so it is not down", status->partner(), evidence));
-  return unchanged(Exit::failed, fmt::format("{0} is {1}, and not proven to be down. If it runs, leave out "
-                                             "--partner-down; if it has no power, first run: hapair confirm-down {0}",
-                                             status->partner(), status->partner_status().verdict()));
+  if (options.partner_down) {
+    if (const std::string why = why_not_down(common, pair->config); !why.empty()) return unchanged(Exit::failed, why);
+  } else if (options.dry_run) {
+    auto theirs = pair->partner.identify();
+    if (!theirs) return unchanged(Exit::failed, pair->partner.name() + ": " + theirs.error());
+    pair->theirs = std::move(*theirs);
+  }
+  return pair;
 }
 
 std::string partner_file_of(const Common& common, const agent::AgentConfig& config) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <string>
 #include <vector>
 #include "agent/config/agent_config.h"
+#include "agent/tools/cli/apply/pair_lock.h"
 #include "agent/tools/cli/apply/pair_node.h"
 #include "agent/tools/render/json.h"
 
@@ -18,15 +20,16 @@ struct ApplyOptions {
   bool repair = false;  // whatever else starts or serves the pools' storage is removed, instead of being refused
 };
 
-// This node's configuration, and a partner that has answered.
+// This node's configuration, and a partner that has answered. Both were read under the locks, unless it is a dry run.
 struct PairContact {
   agent::AgentConfig config;
   std::string text;
   NodeIdentity own;
   PairNode partner;
   NodeIdentity theirs;
+  std::optional<PairLock> pair_lock{};
+  Fd node_lock{};  // see lock_configuration()
 };
-std::expected<PairContact, Failure> contact_partner(const Common& common, const std::string& via);
 // With `partner_down`, this demands proof of that instead, and `theirs` is empty.
 std::expected<PairContact, Failure> contact_pair(const Common& common, const ApplyOptions& options);
 

@@ -174,6 +174,12 @@ Exit restore_backup(const Common& common, const RestoreOptions& options) {
   if (!backup) return refuse(options.file + ": " + backup.error());
   auto nodes = restored_nodes(common, *backup, options);
   if (!nodes) return refuse(nodes.error());
+  std::optional<PairLock> lock;
+  if (!options.apply.dry_run) {
+    auto taken = PairLock::take(common, nodes->front().name(), &nodes->back());
+    if (!taken) return refuse(taken.error());
+    lock = std::move(*taken);
+  }
   Restore restore(common, std::move(*nodes), std::move(*backup),
                   fmt::format("{:08x}\n", crc32c(std::as_bytes(std::span(*bytes)))));
   if (const auto planned = restore.plan(); !planned) return refuse(planned.error());

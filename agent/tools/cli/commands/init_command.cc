@@ -245,7 +245,7 @@ bool wants_apply(const InitOptions& options, const PairSurvey& survey, Dialog& d
 
 // The partner is new or was to be replaced, so the file that was just written for it counts, and not one that it has.
 ApplyOutcome apply_new_pair(const Common& common, const InitOptions& options, const std::vector<PlannedFile>& files) {
-  const auto pair = contact_partner(common, options.via);
+  const auto pair = contact_pair(common, {.via = options.via});
   if (!pair) {
     print_error("hapair: " + pair.error().text + "; then run: hapair apply");
     return {pair.error().exit, {{"error", pair.error().text}}};

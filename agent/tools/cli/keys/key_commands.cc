@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "agent/base/os/printable.h"
+#include "agent/tools/cli/apply/pair_lock.h"
 #include "agent/tools/cli/apply/partner_shell.h"
 #include "agent/tools/cli/commands/definitions.h"
 #include "agent/tools/cli/keys/local_keys.h"
@@ -81,6 +82,11 @@ Exit rotate_key(const Common& common, const std::string& via) {
   auto local = LocalKeys::open(common);
   if (!local) return complain(common, local.error());
   const PartnerShell shell(common, via, local->pair().partner.text());
+  const PairNode other(common, local->pair().partner.text(), shell);
+  const auto lock = PairLock::take(common, local->pair().node.text(), &other);
+  if (!lock) return complain(common, {Exit::failed, lock.error()});
+  local = LocalKeys::open(common);  // another rotation may have ended meanwhile
+  if (!local) return complain(common, local.error());
   const auto partner = ask_partner(shell, {"status"});
   if (!partner) return complain(common, partner.error());
   const auto next = next_key(*local, *partner);
