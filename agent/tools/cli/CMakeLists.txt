@@ -1,6 +1,6 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
   SOURCES apply/apply_commands.cc apply/apply_order.cc apply/apply_report.cc apply/config_text.cc apply/initramfs.cc
-          apply/join_command.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
+          apply/join_command.cc apply/missing_files.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
           apply/pair_apply.cc apply/pair_file.cc apply/pair_lock.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
           apply/daemon_control.cc apply/settling.cc apply/backup_commands.cc apply/backup_file.cc apply/grow_command.cc
           apply/node_growth.cc apply/backup_collection.cc apply/node_restore.cc apply/restore_command.cc apply/shared_disks.cc

@@ -47,6 +47,9 @@ void add_preparation(const std::array<NodePlan, 2>& plans, bool verify, std::vec
 
 std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const std::string& file, bool verify) {
   std::vector<OrderedStep> steps;
+  OrderedStep copy{kPartnerNode, ApplyStep::copy_files};
+  for (const std::string& path : plans[kPartnerNode].missing_files) copy.what.push_back("copy " + path);
+  if (!copy.what.empty()) steps.push_back(std::move(copy));
   add_preparation(plans, verify, steps);
   std::array order{kOwnNode, kPartnerNode};
   const auto rank = [&plans](std::size_t node) {

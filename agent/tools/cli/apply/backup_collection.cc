@@ -32,27 +32,6 @@ std::string package_of(const std::string& path) {
   return {};
 }
 
-// A path that is not `needed` may be any other text that begins with a slash.
-void collect_file(const std::string& path, bool needed, CollectedFiles& files) {
-  struct stat info{};
-  if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) {
-    if (needed) files.left_out[path] = "it is not a file on that node";
-    return;
-  }
-  if (const std::string package = package_of(path); !package.empty()) {
-    files.left_out[path] = "it belongs to the package " + package;
-  } else if (auto content = read_file(path, kLargestSavedBytes)) {
-    files.contents[path] = std::move(*content);
-    files.attributes[path] = attributes_of(info);
-    for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
-      const std::string folder = path.substr(0, end + 1);
-      if (::stat(folder.c_str(), &info) == 0) files.attributes[folder] = attributes_of(info);
-    }
-  } else {
-    files.left_out[path] = content.error();
-  }
-}
-
 void add_needs_of(const ResourceConfig& resource, CollectedFiles& files) {
   if (resource.kind == agent::ResourceKind::systemd) files.left_out[resource.unit] = "it is a systemd unit";
   if (resource.kind == agent::ResourceKind::ocf && !resource.is_standard())
@@ -80,6 +59,26 @@ void note_missing_records(const agent::AgentConfig& config, const std::string& p
 }
 
 }  // namespace
+
+void collect_file(const std::string& path, bool needed, CollectedFiles& files) {
+  struct stat info{};
+  if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) {
+    if (needed) files.left_out[path] = "it is not a file on that node";
+    return;
+  }
+  if (const std::string package = package_of(path); !package.empty()) {
+    files.left_out[path] = "it belongs to the package " + package;
+  } else if (auto content = read_file(path, kLargestSavedBytes)) {
+    files.contents[path] = std::move(*content);
+    files.attributes[path] = attributes_of(info);
+    for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+      const std::string folder = path.substr(0, end + 1);
+      if (::stat(folder.c_str(), &info) == 0) files.attributes[folder] = attributes_of(info);
+    }
+  } else {
+    files.left_out[path] = content.error();
+  }
+}
 
 std::expected<CollectedFiles, std::string> collect_files(const agent::AgentConfig& config,
                                                          const std::string& config_file,

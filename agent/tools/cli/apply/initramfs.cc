@@ -30,6 +30,8 @@ std::string initramfs_settings(const agent::AgentConfig& config) {
 
 }  // namespace
 
+bool has_initramfs_hook() { return !initramfs_command().empty(); }
+
 bool initramfs_is_stale(const agent::AgentConfig& config, bool key_file_changes) {
   if (initramfs_command().empty()) return false;
   if (key_file_changes) return true;

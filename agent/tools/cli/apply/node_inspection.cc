@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <algorithm>
 #include <iterator>
+#include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/config/reload_rules.h"
 #include "agent/core/model/hold_cause.h"
@@ -18,6 +19,7 @@
 #include "agent/tools/cli/apply/daemon_control.h"
 #include "agent/tools/cli/apply/disk_evidence.h"
 #include "agent/tools/cli/apply/initramfs.h"
+#include "agent/tools/cli/apply/missing_files.h"
 #include "agent/tools/cli/apply/pair_file.h"
 #include "agent/tools/cli/apply/pair_lock.h"
 #include "agent/tools/cli/apply/shared_mailboxes.h"
@@ -240,6 +242,7 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
   plan_activation(common, next, plan);
   plan_key(delivery, next, plan.activation != Activation::start, plan);
   check_delivery(common, delivery, next, plan);
+  plan_missing_files(delivery, plan);
   for (const PreparationStep& step : pending_preparation(next.pair, next.pools)) plan.preparation.push_back(step.what);
   const auto record = read_file(applied_record(common), 1024);
   plan.was_applied = record.has_value();
@@ -250,6 +253,8 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
                       read_file(node_name_file(common), 1024) != delivery.node + "\n";
   plan.has_state = has_state_file(next);
   plan.new_mailbox_disks = new_mailbox_disks(common, next);
+  std::ranges::copy_if(plan.new_mailbox_disks, std::back_inserter(plan.absent_mailbox_disks), std::not_fn(path_exists));
+  plan.has_initramfs_hook = has_initramfs_hook();
   plan.shows_sharing = true;
   plan.doubtful_mailboxes = doubtful_mailboxes(common, next);
   plan.initramfs = initramfs_is_stale(next, plan.needs_key);

@@ -42,6 +42,7 @@ enum class ApplyStep : std::uint8_t {
   // The rest needs 0.6.0.
   lasting_name,       // answers the lasting name of the disk `text`
   read_mailbox_mark,  // answers the mark that the other node has written to the disk `mailbox`
+  copy_files,         // creates those of `secrets` that are missing
 };
 
 struct NodeIdentity {
@@ -77,11 +78,12 @@ struct Delivery {
   std::size_t mailbox = 0;              // a position in ccm.mailbox_disks
   bool repair = false;                  // see ApplyOptions
   bool restores = false;                // the pair comes from a backup
+  std::set<std::string> offered_files;  // see missing_files.h
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
                                                 restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes,
-                                                mailbox, repair, restores)
+                                                mailbox, repair, restores, offered_files)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 
@@ -114,17 +116,21 @@ struct NodePlan {
   bool links_change = false;
   bool held = false;  // by an earlier run
   bool initramfs = false;
-  std::string outdated_node;                     // it has missed a change, as far as this node knows; may be empty
-  std::vector<std::string> notes;                // on who gains access
-  std::map<std::string, SeenDisk> shared_disks;  // by path or title
-  bool shows_sharing = false;                    // it knows read_mailbox_mark
-  std::set<std::size_t> doubtful_mailboxes;      // see shared_mailboxes.h
+  std::string outdated_node;                      // it has missed a change, as far as this node knows; may be empty
+  std::vector<std::string> notes;                 // on who gains access
+  std::map<std::string, SeenDisk> shared_disks;   // by path or title
+  bool shows_sharing = false;                     // it knows read_mailbox_mark
+  std::set<std::size_t> doubtful_mailboxes;       // see shared_mailboxes.h
+  std::set<std::string> missing_files;            // of the offered ones
+  std::vector<std::string> absent_mailbox_disks;  // of the new ones
+  bool has_initramfs_hook = true;                 // 0.5.0 does not say
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodePlan, problems, warnings, preparation, writes_file, records_file,
                                                 needs_key, needs_secrets, has_state, was_applied, edited, activation,
                                                 changes, removed_pools, ignored_hold, new_mailbox_disks,
                                                 changed_pools_served, links_change, held, initramfs, outdated_node,
-                                                notes, shared_disks, shows_sharing, doubtful_mailboxes)
+                                                notes, shared_disks, shows_sharing, doubtful_mailboxes, missing_files,
+                                                absent_mailbox_disks, has_initramfs_hook)
 
 struct CollectedFiles {
   Backup::Files contents;

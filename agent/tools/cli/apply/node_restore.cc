@@ -53,6 +53,13 @@ std::expected<void, std::string> create_folders_for(const std::string& path, con
   return {};
 }
 
+std::expected<void, std::string> create_if_missing(const std::string& path, const std::string& target,
+                                                   const Delivery& delivery) {
+  if (path_exists(target)) return {};
+  if (auto done = create_folders_for(path, delivery); !done) return done;
+  return create_file(target, delivery.secrets.at(path), attributes_for(delivery, path));
+}
+
 void replace_all(std::string& text, const std::string& old, const std::string& fresh) {
   for (std::size_t at = text.find(old); at != std::string::npos; at = text.find(old, at + fresh.size()))
     text.replace(at, old.size(), fresh);
@@ -141,9 +148,14 @@ std::expected<void, std::string> restore_files(const Common& common, const Deliv
   if (auto fresh = check_restorable(common, delivery); !fresh) return fresh;
   for (const auto& [path, content] : delivery.secrets) {
     const std::string target = has_other_content(path, content) ? path + kBackupCopySuffix : path;
-    if (path_exists(target)) continue;
-    if (auto done = create_folders_for(path, delivery); !done) return done;
-    if (auto done = create_file(target, content, attributes_for(delivery, path)); !done) return done;
+    if (auto done = create_if_missing(path, target, delivery); !done) return done;
+  }
+  return {};
+}
+
+std::expected<void, std::string> create_missing_files(const Delivery& delivery) {
+  for (const auto& [path, content] : delivery.secrets) {
+    if (auto done = create_if_missing(path, path, delivery); !done) return done;
   }
   return {};
 }

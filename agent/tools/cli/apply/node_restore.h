@@ -16,6 +16,8 @@ std::expected<void, std::string> check_restorable(const Common& common, const De
 // Also checks the configuration as `hapair apply` would after the restore, with copies of the files in memory.
 std::expected<RestorePlan, std::string> plan_restore(const Common& common, const Delivery& delivery);
 std::expected<void, std::string> restore_files(const Common& common, const Delivery& delivery);
+// Creates those of the delivery's `secrets` that this node lacks, on any server.
+std::expected<void, std::string> create_missing_files(const Delivery& delivery);
 FileAttributes configuration_attributes(const Delivery& delivery);
 
 }  // namespace hapair::cli

@@ -202,6 +202,7 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::has_shares:
     case ApplyStep::lasting_name:
     case ApplyStep::read_mailbox_mark:
+    case ApplyStep::copy_files:
     case ApplyStep::rescan:
     case ApplyStep::grow:
     case ApplyStep::identify:
@@ -245,9 +246,10 @@ std::expected<nlohmann::json, std::string> run_step(const Common& common, ApplyS
   if (step == ApplyStep::has_shares) return has_all_shares(common, delivery.pool, delivery.text);
   if (step == ApplyStep::lasting_name) return agent::lasting_path(delivery.text);
   if (step == ApplyStep::plan_restore) return as_json(plan_restore(common, delivery));
-  if (step == ApplyStep::check_fresh || step == ApplyStep::restore) {
-    const StepResult done =
-        step == ApplyStep::restore ? restore_files(common, delivery) : check_restorable(common, delivery);
+  if (step == ApplyStep::check_fresh || step == ApplyStep::restore || step == ApplyStep::copy_files) {
+    const StepResult done = step == ApplyStep::copy_files ? create_missing_files(delivery)
+                            : step == ApplyStep::restore  ? restore_files(common, delivery)
+                                                          : check_restorable(common, delivery);
     if (!done) return std::unexpected(done.error());
     return nlohmann::json();
   }

@@ -13,6 +13,7 @@
 #include <utility>
 #include "agent/tools/cli/apply/apply_order.h"
 #include "agent/tools/cli/apply/apply_report.h"
+#include "agent/tools/cli/apply/missing_files.h"
 #include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/apply/node_inspection.h"
 #include "agent/tools/cli/apply/pair_file.h"
@@ -108,6 +109,7 @@ class PairApply {
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
         if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];
       }
+      if (node == kPartnerNode) delivery.offered_files = files_to_offer(*partner.config());
       // The partner checks the file while this node does.
       answers.push_back(std::async(node == kOwnNode ? std::launch::deferred : std::launch::async, &PairNode::plan,
                                    &nodes_.at(node), std::cref(delivery)));
@@ -136,6 +138,19 @@ class PairApply {
     });
   }
 
+  // What a node needs, and this command cannot supply.
+  [[nodiscard]] std::string find_lack() const {
+    for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+      if (const auto& absent = plans_.at(node).absent_mailbox_disks; !absent.empty())
+        return fmt::format("{} does not have the mailbox disk {}; connect that disk there", nodes_.at(node).name(),
+                           joined(absent));
+    }
+    if (request_.replaces_server && plans_[kOwnNode].has_initramfs_hook && !plans_[kPartnerNode].has_initramfs_hook)
+      return "only this node has the hook for early boot; install the package hapair-initramfs on " +
+             nodes_[kPartnerNode].name();
+    return {};
+  }
+
   // Why the plan may not be what the operator meant.
   [[nodiscard]] std::string find_conflict() const {
     const auto& [own, theirs] = plans_;
@@ -144,6 +159,7 @@ class PairApply {
       return partner + " lacks the key, so it seems to be a new server; run: hapair join";
     if (options_.partner_down && (own.links_change || own.held))
       return "the links cannot change while " + partner + " is down, because it could not rejoin";
+    if (std::string lack = options_.force ? "" : find_lack(); !lack.empty()) return lack + ", or add --force";
     if (options_.force || request_.replaces_server) return {};
     if (std::ranges::count(plans_, nodes_[kOwnNode].name(), &NodePlan::outdated_node) > 0)
       return "this node has missed a change of the configuration; run on " + partner + ": hapair apply";
@@ -194,6 +210,10 @@ class PairApply {
       const StagedConfig own(request_.text, nodes_[kOwnNode].name(), common_.config);
       if (!own.config()) return std::unexpected(joined(own.config().error(), "; "));
       return compare_mailboxes(*own.config(), mailboxes_to_compare(plans_), node, delivery, options_.force);
+    }
+    if (step.step == ApplyStep::copy_files) {
+      const auto files = delivery_of_files(plans_.at(step.node).missing_files);
+      return files ? node.change(step.step, *files) : std::unexpected(files.error());
     }
     if (step.step == ApplyStep::install) {
       const auto full = with_secrets(step.node);

@@ -24,9 +24,11 @@ std::unexpected<std::string> failed(const std::string& text) { return std::unexp
 std::expected<Fd, std::string> open_alone(const std::string& device) {
   struct stat st{};
   if (::stat(device.c_str(), &st) != 0) {
-    return failed(errno_text(device) + (errno == ENOENT
-                                            ? "; name a block device, or create a file: fallocate -l 160KiB " + device
-                                            : std::string()));
+    const std::string remedy = errno != ENOENT ? ""
+                               : device.starts_with("/dev/")
+                                   ? "; connect that disk to this node, or correct its name"
+                                   : "; name a block device, or create a file: fallocate -l 160KiB " + device;
+    return failed(errno_text(device) + remedy);
   }
   if (!S_ISBLK(st.st_mode) && !S_ISREG(st.st_mode)) return failed(device + ": not a block device or a file");
   Fd disk(::open(device.c_str(), O_RDWR | O_CLOEXEC | (S_ISBLK(st.st_mode) ? O_EXCL : 0)));
