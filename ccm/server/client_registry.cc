@@ -13,6 +13,8 @@
 #include <cerrno>
 #include <cstring>
 #include <span>
+#include <tuple>
+#include <utility>
 
 #include "ccm/base/say.h"
 #include "ccm/base/shared_memory.h"
@@ -123,14 +125,14 @@ void ClientRegistry::read_packet(Connection& connection) {
   if (!permitted(connection)) return refuse(connection, ClientRefusal::not_permitted);
   if (packet.protocol != kClientProtocol) return refuse_version(connection, packet);
   const bool registered = connection.slot >= 0;
+  const bool shown = registered && std::cmp_less(connection.slot, kMaxClients);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::hello) && !registered)
     return hello(connection, packet);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::phase) && registered)
     return set_phase(connection, packet);
-  if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && registered)
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && shown)
     return request_ports(connection, packet, received);
-  if (packet.message == static_cast<std::uint32_t>(ClientMessage::watch) && registered)
-    return begin_watching(connection);
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::watch) && shown) return begin_watching(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::reload_keys) && registered && reload_keys_)
     return reload_keys(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::goodbye) && registered) {
@@ -167,27 +169,29 @@ void ClientRegistry::reload_keys(Connection& connection) {
 }
 
 int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& refusal) {
-  int free = -1;
-  int ended = -1;
-  for (int i = 0; i < static_cast<int>(slots_.size()); ++i) {
-    const Slot& slot = slots_[static_cast<std::size_t>(i)];
-    if (slot.state == ClientState::registered && name_in(slot.name) == name_in(name)) {
-      refusal = ClientRefusal::name_taken;
-      return -1;
-    }
-    if (slot.state != ClientState::none && slot.state != ClientState::registered) {
-      if (name_in(slot.name) == name_in(name)) return i;  // the slot of its previous registration
-      // Reuse the slot of a client that left cleanly first: the partner may not yet have seen that another one died.
-      if (ended < 0 ||
-          (slot.state == ClientState::left && slots_[static_cast<std::size_t>(ended)].state == ClientState::gone)) {
-        ended = i;
-      }
-    }
-    if (slot.state == ClientState::none && free < 0) free = i;
+  const auto has_name = [&name](const Slot& slot) { return name_in(slot.name) == name_in(name); };
+  const auto is_registered = [](const Slot& slot) { return slot.state == ClientState::registered; };
+  const auto is_daemons = [](const Slot& slot) { return is_daemon_client(name_in(slot.name)); };
+  if (std::ranges::any_of(slots_, [&](const Slot& slot) { return is_registered(slot) && has_name(slot); })) {
+    refusal = ClientRefusal::name_taken;
+    return -1;
   }
-  if (free >= 0) return free;
-  if (ended < 0) refusal = ClientRefusal::no_slot;
-  return ended;
+  const auto shown = std::span(slots_).first<kMaxClients>();
+  const auto consumers =
+      std::ranges::count_if(shown, [&](const Slot& slot) { return is_registered(slot) && !is_daemons(slot); });
+  if (is_daemon_client(name_in(name)) || std::cmp_less(consumers, kMaxConsumers)) {
+    // Reuse the slot of a client that left cleanly first: the partner may not yet have seen that another one died.
+    const auto rank = [&](const Slot& slot) {
+      return std::tuple(is_registered(slot), !has_name(slot), is_daemons(slot), slot.state != ClientState::none,
+                        slot.state == ClientState::gone);
+    };
+    return static_cast<int>(std::ranges::min_element(shown, {}, rank) - shown.begin());
+  }
+  const auto* const command = std::ranges::find(kCommandClients, name_in(name));
+  if (command != kCommandClients.end())
+    return static_cast<int>(std::ssize(shown) + (command - kCommandClients.begin()));
+  refusal = ClientRefusal::no_slot;
+  return -1;
 }
 
 void ClientRegistry::hello(Connection& connection, const ClientPacket& packet) {
@@ -325,8 +329,10 @@ void ClientRegistry::expel(std::uint8_t slot, std::uint64_t life) {
 
 void ClientRegistry::close(Connection& connection, ClientState end) {
   if (connection.slot >= 0) {
-    ports_->ended(static_cast<std::uint8_t>(connection.slot));
-    board_.remove_watcher(static_cast<std::size_t>(connection.slot));
+    if (std::cmp_less(connection.slot, kMaxClients)) {
+      ports_->ended(static_cast<std::uint8_t>(connection.slot));
+      board_.remove_watcher(static_cast<std::size_t>(connection.slot));
+    }
     Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
     slot.state = end;
     take_fed_until(slot);  // the client may have cleared its deadline since the last heartbeat
@@ -380,7 +386,7 @@ void ClientRegistry::take_fed_until() {
 }
 
 void ClientRegistry::copy_to(StatusPageLayout& page) {
-  for (std::size_t i = 0; i < slots_.size(); ++i) {
+  for (std::size_t i = 0; i < kMaxClients; ++i) {
     Slot& slot = slots_[i];
     if (slot.block.valid()) {
       auto& block = *reinterpret_cast<ClientBlock*>(slot.block.bytes().data());

@@ -17,6 +17,7 @@
 #include "ccm/base/random.h"
 #include "ccm/base/time.h"
 #include "ccm/ports/port_host.h"
+#include "ccm/server/client_slots.h"
 #include "ccm/server/pair_board.h"
 #include "ccm/wire/observation.h"
 #include "ccm/wire/observation_ring.h"
@@ -179,8 +180,8 @@ class ClientRegistry final : public PortClients {
   Fd ring_read_only_;
   Mapping ring_memory_;
   std::optional<ObservationWriter> writer_;
-  std::array<Connection, 2 * kMaxClients> connections_;
-  std::array<Slot, kMaxClients> slots_;
+  std::array<Connection, 2 * kAllSlots> connections_;
+  std::array<Slot, kAllSlots> slots_;
   PairBoard board_;
   AgentStatusLayout agent_{};
   AgentPoisonState agent_poison_state_;

@@ -121,7 +121,7 @@ std::string_view text_of(ClientRefusal refusal) {
     case ClientRefusal::version:
       return "different protocol version; restart the client after an upgrade";
     case ClientRefusal::no_slot:
-      return "all client slots are in use";
+      return "ccmd already has as many consumers as it allows";
     case ClientRefusal::name_taken:
       return "a client with this name is already registered";
     case ClientRefusal::not_permitted:

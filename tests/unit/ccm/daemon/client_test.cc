@@ -166,7 +166,7 @@ TEST_F(CcmClient, OneThatSaysGoodbyeHasLeft) {
 
 TEST_F(CcmClient, MoreThanTheSlotsAreRefused) {
   std::vector<Client> clients;
-  for (std::size_t i = 0; i < kMaxClients; ++i) {
+  for (std::size_t i = 0; i < 6; ++i) {
     auto client = connect("client-" + std::to_string(i));
     ASSERT_TRUE(client) << i << ": " << client.error().text;
     clients.push_back(std::move(*client));
@@ -174,6 +174,12 @@ TEST_F(CcmClient, MoreThanTheSlotsAreRefused) {
   const auto extra = connect("one-more");
   ASSERT_FALSE(extra);
   EXPECT_EQ(extra.error().refusal, ClientRefusal::no_slot);
+  for (const char* own : {"hapair-key", "hapaird", "hapair-relay", "hapair-rails"}) {
+    auto client = connect(own);
+    ASSERT_TRUE(client) << own << ": " << client.error().text;
+    clients.push_back(std::move(*client));
+  }
+  EXPECT_TRUE(state_becomes("hapaird", ClientState::registered));
   clients.front().leave();
   EXPECT_TRUE(eventually([&] { return connect("one-more").has_value(); }));
 }
