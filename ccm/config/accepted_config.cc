@@ -39,7 +39,11 @@ bool AcceptedConfig::exists() const { return ::access(path_.c_str(), R_OK) == 0;
 std::expected<void, std::string> AcceptedConfig::save(const nlohmann::json& document) const {
   std::error_code ignored;
   std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
-  return replace_file(path_, document.dump(), Durability::until_reboot);
+  const std::string text = document.dump();
+  if (replace_file(path_, text, Durability::until_reboot)) return {};
+  // A restart must not go back to the old copy, and its space may be enough for the new one.
+  remove();
+  return replace_file(path_, text, Durability::until_reboot);
 }
 
 void AcceptedConfig::remove() const { ::unlink(path_.c_str()); }

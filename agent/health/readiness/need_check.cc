@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <pwd.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <cerrno>
 #include <cstdio>
@@ -97,6 +98,16 @@ class NeedChecker {
   bool tools_ready_ = true;
 };
 
+// udev, LVM and other providers' agents keep their state there.
+void check_run_folder(Rehearsal& rehearsal) {
+  constexpr std::uint64_t kLeastBytes = 1U << 20U;
+  constexpr std::uint64_t kLeastFiles = 100;
+  struct statvfs space{};
+  if (::statvfs("/run", &space) != 0 || space.f_blocks == 0) return;
+  if (space.f_bavail * space.f_frsize < kLeastBytes || (space.f_files != 0 && space.f_favail < kLeastFiles))
+    rehearsal.add({false, "/run is full", "free some space there"});
+}
+
 void rehearse_resources(Rehearsal& rehearsal) {
   rehearsal.address_problem = [](const ResourceConfig& address) {
     return placement_problem({"start", address.parameter("ip"), address.parameter("cidr_netmask"),
@@ -110,6 +121,7 @@ void rehearse_resources(Rehearsal& rehearsal) {
 
 int print_readiness_gaps(std::vector<std::string> needs) {
   Rehearsal rehearsal = std::erase(needs, kInputFollows) > 0 ? read_rehearsal(std::cin) : Rehearsal({}, {});
+  check_run_folder(rehearsal);
   NeedChecker checker(rehearsal);
   for (const std::string& text : needs) {
     const std::optional<Need> need = Need::parse(text);

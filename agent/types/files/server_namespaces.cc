@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include <filesystem>
 #include <functional>
 #include "agent/base/os/named_network.h"
 #include "ccm/base/lock_file.h"
@@ -50,6 +51,13 @@ bool ServerNamespaces::exist() const {
   return ::statfs((handle_ + ".mnt").c_str(), &info) == 0 && info.f_type == NSFS_MAGIC;
 }
 
+// A server that 0.5.0 has started has a file.
+std::string ServerNamespaces::owner() const {
+  std::error_code error;
+  const std::string linked = std::filesystem::read_symlink(handle_ + ".owner", error);
+  return error ? content_of(handle_ + ".owner") : linked;
+}
+
 void ServerNamespaces::create(const std::string& owner, Changes& changes) const {
   const auto lock = lock_file(folder_ + ".start", std::chrono::seconds(30), "another server's start has not ended");
   changes.check(lock);
@@ -61,7 +69,9 @@ void ServerNamespaces::create(const std::string& owner, Changes& changes) const 
   changes.check(::mount(nullptr, folder_.c_str(), nullptr, MS_PRIVATE, nullptr), "make " + folder_ + " private");
   ::umount2((handle_ + ".uts").c_str(), MNT_DETACH);  // of a start that was killed
   for (const char* suffix : {".uts", ".mnt"}) changes.write(handle_ + suffix, "");
-  changes.write(handle_ + ".owner", owner);
+  // A link needs no room on a full tmpfs.
+  ::unlink((handle_ + ".owner").c_str());
+  if (!owner.empty()) changes.link(owner, handle_ + ".owner");
   // A namespace can only be bound from one with a lower ID. Linux 6.18 has a range of IDs for each processor, so in a
   // container only some processors give an ID that is high enough.
   if (changes.ok()) changes.fail(on_any_processor([this] { return create_handles(); }));

@@ -14,7 +14,7 @@ class ServerNamespaces {
 
   [[nodiscard]] bool exist() const;
   // The resource that has created them. Empty if that is not known.
-  [[nodiscard]] std::string owner() const { return content_of(handle_ + ".owner"); }
+  [[nodiscard]] std::string owner() const;
   void create(const std::string& owner, Changes& changes) const;
   void enter(Changes& changes) const;
   // Returns to the node's.
