@@ -6,6 +6,7 @@
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -28,6 +29,7 @@
 #include "agent/health/readiness/need_check.h"
 #include "agent/proof/corosync/quorum_watch.h"
 #include "agent/storage/holders.h"
+#include "agent/storage/thaw.h"
 #include "agent/types/address/address_action.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/base/escape.h"
@@ -192,6 +194,9 @@ int main(int argc, char** argv) {
   std::string mount_point;
   app.add_option("--check-io", mount_point, "check that a mounted file system works, then exit (used by the monitors)")
       .type_name("DIRECTORY");
+  std::vector<std::string> frozen;
+  app.add_option("--thaw", frozen, "thaw these file systems, then exit (used before a stop)")
+      .type_name("DIRECTORY ...");
   std::vector<std::string> address;
   app.add_option("--address", address,
                  "start, stop or monitor a service address, then exit (used for address resources)")
@@ -213,6 +218,10 @@ int main(int argc, char** argv) {
   parser.version(hapair::version_line("hapaird"));
   if (const auto status = parser.parse(argc, argv)) return *status == 0 ? 0 : 2;
   if (!script.empty()) return hapair::agent::run_if_trusted(script);
+  if (!frozen.empty()) {
+    std::ranges::for_each(frozen, hapair::agent::thaw);
+    return 0;
+  }
   if (!address.empty()) {
     address.resize(8);
     return hapair::agent::run_address_action(

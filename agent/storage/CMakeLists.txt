@@ -1,6 +1,6 @@
 # hapair-files and hapair-block need only these, and start faster without the rest.
 hapair_library(hapair_agent_mounts UNITY
-  SOURCES block_device.cc disk_layers.cc holder_kernel.cc holder_names.cc mount_table.cc
+  SOURCES block_device.cc disk_layers.cc holder_kernel.cc holder_names.cc mount_table.cc thaw.cc
   LINKS fmt::fmt
   PUBLIC_LINKS hapair_agent_os)
 

@@ -12,6 +12,7 @@
 #include "agent/config/reservation_config.h"
 #include "agent/daemon/resources/io_check.h"
 #include "agent/daemon/resources/systemd_unit.h"
+#include "agent/types/resource_type.h"
 #include "agent/types/type_name.h"
 
 namespace hapair::agent {
@@ -238,6 +239,20 @@ ProcessSpec io_check_call(const std::string& directory, Duration timeout, const 
           .environment = {"LC_ALL=C"},
           .input = "",
           .timeout = timeout};
+}
+
+std::optional<ProcessSpec> thaw_call(const PoolConfig& pool, const ResourcePlaces& places) {
+  ProcessSpec call{.argv = {places.daemon_program, "--thaw"},
+                   .environment = {"LC_ALL=C"},
+                   .input = "",
+                   .timeout = std::chrono::seconds(1)};
+  const std::size_t without_folders = call.argv.size();
+  for (const ResourceConfig& resource : pool.resources) {
+    const std::string folder = resource.parameter(type_of(resource).traits.mount_parameter);
+    if (folder.starts_with('/') && resource.parameter("device").starts_with('/')) call.argv.push_back(folder);
+  }
+  if (places.daemon_program.empty() || call.argv.size() == without_folders) return std::nullopt;
+  return call;
 }
 
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,8 @@ ProcessSpec call_of(const PoolConfig& pool, const ResourceConfig& resource, Reso
 // The call that reads an OCF agent's metadata.
 ProcessSpec metadata_call(const ResourceConfig& resource, const ResourcePlaces& places);
 ProcessSpec io_check_call(const std::string& directory, Duration timeout, const ResourcePlaces& places);
+// Empty if the pool mounts no disk.
+std::optional<ProcessSpec> thaw_call(const PoolConfig& pool, const ResourcePlaces& places);
 
 // A successful result has `output` only if an OCF agent warns of a coming failure.
 ActionResult meaning_of(const ResourceConfig& resource, ResourceAction action, const ProcessResult& result);

@@ -26,8 +26,6 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, Dis
   const ResourceConfig& resource = config_of(id);
   const Duration monitor_timeout = std::max(timeout, resource.monitor_timeout);
   running_[id] = {.action = action, .recurring = interval > Duration::zero(), .monitor_timeout = monitor_timeout};
-  if (resource.kind == ResourceKind::systemd && action == ResourceAction::stop && !places_.own_unit.empty())
-    return stop_unit(id);
   ResourceConfig corrected = resource;
   corrected.monitor_timeout = monitor_timeout;
   if (action == ResourceAction::stop && timeout > Duration{}) corrected.stop_timeout = timeout;
@@ -35,8 +33,19 @@ void Resources::run(ResourceId id, ResourceAction action, Duration interval, Dis
     std::erase_if(corrected.parameters, [&correction](const auto& each) { return each.first == correction.first; });
     corrected.parameters.push_back(correction);
   }
-  enqueue(id, call_of((*pools_)[id.pool], corrected, action, interval, places_, care),
-          [this, id](const ProcessResult& result) { on_result(id, result); });
+  ProcessSpec call = call_of((*pools_)[id.pool], corrected, action, interval, places_, care);
+  if (action != ResourceAction::stop) thawed_.erase(id.pool);
+  const bool is_first_stop = action == ResourceAction::stop && thawed_.insert(id.pool).second;
+  auto thaw = is_first_stop ? thaw_call((*pools_)[id.pool], places_) : std::nullopt;
+  if (!thaw) return begin(id, std::move(call));
+  enqueue(id, std::move(*thaw), [this, id, call = std::move(call)](const ProcessResult&) { begin(id, call); });
+}
+
+void Resources::begin(ResourceId id, ProcessSpec call) {
+  if (config_of(id).kind == ResourceKind::systemd && running_.at(id).action == ResourceAction::stop &&
+      !places_.own_unit.empty())
+    return stop_unit(id);
+  enqueue(id, std::move(call), [this, id](const ProcessResult& result) { on_result(id, result); });
 }
 
 void Resources::skip(ResourceId id, ResourceAction action, ActionResult result) {

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,7 @@ class Resources {
   void enqueue(ResourceId id, ProcessSpec spec, Next next);
   static int on_turn(sd_event_source* source, void* context);
   void launch(ResourceId id);
+  void begin(ResourceId id, ProcessSpec call);
   void stop_unit(ResourceId id);
   void on_result(ResourceId id, const ProcessResult& result);
   void poll_unit(ResourceId id, const ActionResult& changed);
@@ -80,6 +82,7 @@ class Resources {
   ResourcePlaces places_;
   Done done_;
   std::map<ResourceId, Action> running_;
+  std::set<PoolIndex> thawed_;  // since the pool's last start or monitor
   std::deque<ResourceId> queue_;
   EventSource turn_;
   std::map<ResourceId, std::vector<int>> left_behind_;

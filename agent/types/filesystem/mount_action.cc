@@ -17,6 +17,7 @@
 #include "agent/storage/disk_layers.h"
 #include "agent/storage/holder_kernel.h"
 #include "agent/storage/holder_names.h"
+#include "agent/storage/thaw.h"
 #include "agent/types/files/changes.h"
 #include "agent/types/filesystem/loop_images.h"
 #include "agent/types/filesystem/mount_checks.h"
@@ -39,12 +40,6 @@ void leave_outside_peers(const std::vector<agent::MountEntry>& mounts) {
       if (mount.peer_group == other.peer_group) ::mount(nullptr, mount.point.c_str(), nullptr, MS_PRIVATE, nullptr);
     }
   }
-}
-
-// A file system that a backup has left frozen would keep its disk after the unmount.
-void thaw(const agent::MountEntry& mount) {
-  constexpr unsigned long kThaw = _IOWR('X', 120, int);  // FITHAW, whose header conflicts with <sys/mount.h>
-  ::ioctl(Fd(::open(mount.point.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)).get(), kThaw, 0);
 }
 
 // Something outside the pool keeps starting processes in it. Without a path, no more can enter. The last one to leave
@@ -139,7 +134,8 @@ class PoolMount {
     if (::chdir("/") != 0) return result_of(errno_text("cannot leave the current folder"));
     const std::string point = real_mount_point(directory_);
     MountCopies copies(device_, point, own_mounts());
-    if (const auto mounts = own_mounts(); !mounts.empty() && !is_covered(mounts.back())) thaw(mounts.back());
+    if (const auto mounts = own_mounts(); !mounts.empty() && !is_covered(mounts.back()))
+      agent::thaw(mounts.back().point);
     Eviction eviction;
     if (OcfResult unmounted = unmount(copies, eviction); !unmounted.ok()) return unmounted;
     while (copies.free_disk(eviction)) {
