@@ -16,6 +16,7 @@
 #include "agent/core/model/event_kinds.h"
 #include "agent/daemon/engine_config.h"
 #include "agent/daemon/partner_problem.h"
+#include "agent/daemon/reason_record.h"
 #include "agent/daemon/service_summary.h"
 #include "agent/daemon/status_report.h"
 #include "agent/types/reservation/held_record.h"
@@ -639,6 +640,8 @@ CommandReply Agent::command(const OperatorCommand& command) {
   step(command);
   const CommandReply reply = reply_.value_or(CommandReply{});
   if (reply.accepted) holds_.on_command(command);
+  if (auto reason = reply.accepted ? reason_record(clock_->now(), command, reply, config_.pools) : std::nullopt)
+    log(std::move(*reason));
   if (reply.accepted && command.kind == OperatorCommand::Kind::cleanup_resource) health_->recheck();
   return reply;
 }

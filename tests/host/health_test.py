@@ -159,11 +159,24 @@ class Holds(Local):
             self.run_on("alpha", f"{command} --reason <b>test</b> --for 1h --wait")
             self.wait_holds((kind, "<b>test</b>", True))
             self.assertIn("for another 59 min", self.run_on("beta", "status"))
-            self.run_on("beta", f"{command} --for 1s")
+            self.run_on("beta", f"{command} --for 1s", 1)
+            self.wait_holds((kind, "<b>test</b>", True))
+            self.assertIn('gave the reason "<b>test</b>"; the hold ends after 3600 s', self.run_on("alpha", "events --json").replace('\\"', '"'))
+            self.run_on("beta", f"{command} --for 1s --shorten")
             self.wait_holds()
             self.pair.wait_served("alpha")
         self.run_on("alpha", "pool maintenance pool-a off --for 1h", 2)
         self.run_on("alpha", "pool stop pool-a --for soon", 2)
+
+    def test_a_hold_without_a_limit_gets_one_only_on_request(self):
+        self.start()
+        self.run_on("alpha", "disable giveback --reason tonight")
+        self.run_on("alpha", "disable giveback --reason other --for 1h", 1)
+        self.run_on("alpha", "disable giveback --reason other --for 1h --shorten")
+        self.run_on("alpha", "disable giveback --reason longer --for 2h")
+        self.wait_holds(("no-giveback", "longer", True))
+        self.run_on("beta", "takeover pool-a --reason cables --wait")
+        self.assertIn("cables", self.run_on("beta", "why"))
 
     def test_a_limit_survives_restarts_and_is_replaced_by_a_later_hold(self):
         self.start()

@@ -13,6 +13,7 @@
 #include "agent/base/os/printable.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/daemon/control/control_rights.h"
+#include "agent/daemon/control/shorter_hold.h"
 #include "ccm/base/join.h"
 #include "ccm/base/unix_socket.h"
 
@@ -284,6 +285,13 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     return false;
   }
   connection.on_behalf = printable_line(request.on_behalf(), kMaxOnBehalfBytes);
+  if (connection.peer().may_act && may_shorten_hold(request)) {
+    if (const std::string why = shorter_hold_refusal(request, handler_->status()); !why.empty()) {
+      reply.mutable_command()->set_reason(why);
+      connection.reply(reply);
+      return true;
+    }
+  }
   switch (request.what_case()) {
     case Request::kStatus:
       if (request.status().health_only()) {
@@ -310,11 +318,15 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       act(connection,
           {.kind = OperatorCommand::Kind::takeover,
            .force = request.takeover().force(),
-           .ignore_vetoes = request.takeover().ignore_vetoes()},
+           .ignore_vetoes = request.takeover().ignore_vetoes(),
+           .reason = printable_line(request.takeover().reason(), kReasonBytes)},
           request.takeover().pools(), reply);
       break;
     case Request::kGiveback:
-      act(connection, {.kind = OperatorCommand::Kind::giveback, .ignore_vetoes = request.giveback().ignore_vetoes()},
+      act(connection,
+          {.kind = OperatorCommand::Kind::giveback,
+           .ignore_vetoes = request.giveback().ignore_vetoes(),
+           .reason = printable_line(request.giveback().reason(), kReasonBytes)},
           request.giveback().pools(), reply);
       break;
     case Request::kResetState:

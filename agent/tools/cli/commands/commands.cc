@@ -48,6 +48,7 @@ Exit take_over(const Common& common, const MoveOptions& options) {
   auto& takeover = *request.mutable_takeover();
   for (const std::string& pool : options.pools) takeover.add_pools(pool);
   takeover.set_force(options.force);
+  takeover.set_reason(options.reason);
   takeover.set_ignore_vetoes(options.ignore_vetoes);
   return run_command(common, request, options.wait ? wait_for_move(DecisionWatch::Goal::served_here) : Wait());
 }
@@ -56,6 +57,7 @@ Exit give_back(const Common& common, const MoveOptions& options) {
   Request request;
   auto& giveback = *request.mutable_giveback();
   for (const std::string& pool : options.pools) giveback.add_pools(pool);
+  giveback.set_reason(options.reason);
   giveback.set_ignore_vetoes(options.ignore_vetoes);
   return run_command(common, request, options.wait ? wait_for_move(DecisionWatch::Goal::served_by_partner) : Wait());
 }
@@ -69,6 +71,7 @@ Exit inhibit(const Common& common, const InhibitOptions& options) {
   const auto seconds = options.hold.seconds();
   if (!seconds) return complain(common, seconds.error());
   inhibit.set_seconds(*seconds);
+  inhibit.set_shorten(options.hold.shorten);
   return run_command(common, request);
 }
 

@@ -17,6 +17,7 @@ struct MoveOptions {
   bool force = false;
   bool ignore_vetoes = false;
   bool wait = false;
+  std::string reason;
 };
 
 Exit show_status(const Common& common, bool verbose);

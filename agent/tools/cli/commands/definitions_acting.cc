@@ -8,6 +8,7 @@ namespace hapair::cli {
 namespace {
 
 constexpr const char* kWait = "wait for the operation to finish, and fail if it does not succeed";
+constexpr const char* kMoveReason = "the reason, shown in hapair why";
 
 Exit forbid(const Common& common, InhibitOptions inhibited, const std::string& what) {
   inhibited.what = what;
@@ -67,6 +68,7 @@ void add_acting(CommandLine& line) {
   takeover.add_flag("--force", move->force, "fence the partner, even if it is healthy");
   takeover.add_flag("--ignore-vetoes", move->ignore_vetoes,
                     "override the partner's veto checks, a configuration mismatch and this node's readiness checks");
+  takeover.add_option("--reason", move->reason, kMoveReason).type_name("TEXT");
   takeover.add_flag("--wait", move->wait, kWait);
   arguments::Command giveback =
       line.add("giveback", {.what = "move pools to the partner", .example = "hapair giveback --wait"},
@@ -75,6 +77,7 @@ void add_acting(CommandLine& line) {
       .type_name("POOL");
   giveback.add_flag("--ignore-vetoes,--force", move->ignore_vetoes,
                     "override the pool's veto checks, a configuration mismatch and the partner's readiness checks");
+  giveback.add_option("--reason", move->reason, kMoveReason).type_name("TEXT");
   giveback.add_flag("--wait", move->wait, kWait);
 
   const auto partner = std::make_shared<std::string>();

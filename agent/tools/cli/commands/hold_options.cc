@@ -14,6 +14,7 @@ void HoldOptions::add_to(arguments::Command command, bool reason_required) {
       .check([](const std::string& given) {
         return given.empty() ? "found nothing; leave --for out for a hold without a time limit" : "";
       });
+  command.add_flag("--shorten", shorten, "replace a hold that would last longer");
 }
 
 std::expected<std::uint32_t, Failure> HoldOptions::seconds() const {

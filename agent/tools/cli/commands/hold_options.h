@@ -1,4 +1,4 @@
-// `--reason` and `--for`, which every command that sets a hold takes.
+// `--reason`, `--for` and `--shorten`, which every command that sets a hold takes.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@ namespace hapair::cli {
 struct HoldOptions {
   std::string reason;
   std::string length;  // "30m", "2h"; empty: no time limit
+  bool shorten = false;
 
   void add_to(arguments::Command command, bool reason_required = false);
   // 0: no time limit.

@@ -37,6 +37,7 @@ Exit run_operation(const Common& common, const std::string& action, const Operat
   what.set_reason(options.hold.reason);
   agent::set_cause(what, agent::HoldCause::operator_);
   what.set_seconds(*seconds);
+  what.set_shorten(options.hold.shorten);
   return run_command(common, request, options.wait ? wait : Wait());
 }
 
