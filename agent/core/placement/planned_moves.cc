@@ -95,7 +95,18 @@ bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
          view_.copies.partner_eligible(pool);
 }
 
+// An operator who says where the pools belong gets an attempt, whatever has failed before.
+void PlannedMoves::follow_orders(PoolIndex pool) {
+  Entry& entry = entries_[pool];
+  const StandbyDirectives standby = view_.store.wanted().standby;
+  const std::uint32_t pin = view_.store.wanted(pool).directive.flags() & Directive::kPins;
+  if (entry.standby != standby || entry.pin != pin) entry.giveback_from = entry.untaken_until = Instant();
+  entry.standby = standby;
+  entry.pin = pin;
+}
+
 std::optional<Trigger> PlannedMoves::due_giveback(Instant now, PoolIndex pool) {
+  follow_orders(pool);
   if (const auto due = giveback_at(pool); !due || now < *due || pending(pool)) return std::nullopt;
   if (view_.inhibitions.in_standby()) {
     const std::uint64_t decision = out_.new_decision();
@@ -178,6 +189,7 @@ bool PlannedMoves::can_fail_over(PoolIndex pool) const {
 }
 
 void PlannedMoves::on_transition(Instant now, PoolIndex pool, const Transition& row) {
+  follow_orders(pool);
   Entry& entry = entries_[pool];
   if (row.event == PoolEvent::roll_back || row.event == PoolEvent::bound_passed)
     entry.network_move_from = now + view_.config.policy.longest_retry;

@@ -76,8 +76,11 @@ class PlannedMoves {
     std::vector<Instant> givebacks;  // the times of recent automatic givebacks
     Instant last_failed;             // the giveback that was counted last
     int failed_givebacks = 0;        // consecutive failures; each doubles the wait
+    StandbyDirectives standby;       // as last seen
+    std::uint32_t pin = 0;           // likewise
   };
 
+  void follow_orders(PoolIndex pool);
   void take_veto(Instant now, const VetoDone& done, const Move& move);
   void count_failed_giveback(Instant now, PoolIndex pool, const Transition& row);
   void discount_aborted_giveback(PoolIndex pool);

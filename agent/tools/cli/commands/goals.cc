@@ -134,6 +134,21 @@ Judgement judge_standby(const StatusReply& status, const std::string& node, bool
   return served;
 }
 
+Judgement judge_returned(const StatusReply& status, const std::string& node) {
+  Judgement served = judge_standby(status, node, false);
+  const bool givebacks_held = std::ranges::any_of(status.health().holds(), [&node](const control::v1::Hold& hold) {
+    return hold.kind() == "maintenance" || (hold.kind() == "no-giveback" && hold.subject() != node);
+  });
+  if (!served || !served->succeeded || givebacks_held) return served;
+  std::vector<std::string> pools;
+  for (const PoolStatus& pool : status.pools()) {
+    if ((pool.pinned_to().empty() ? pool.home() : pool.pinned_to()) == node && !pool.stopped() && !pool.maintenance())
+      pools.push_back(pool.name());
+  }
+  const Judgement returned = judge_served(status, pools, node);
+  return returned && returned->succeeded ? served : returned;
+}
+
 Judgement judge_stored(const StatusReply& status, const std::string& pool) {
   const PoolStatus* found = pool_named(status, pool);
   if (found == nullptr) return Outcome{false, pool + " was removed"};

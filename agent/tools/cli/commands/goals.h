@@ -18,6 +18,8 @@ Judgement judge_served(const control::v1::StatusReply& status, const std::vector
                        const std::string& node);
 Judgement judge_stopped(const control::v1::StatusReply& status, const std::string& pool);
 Judgement judge_standby(const control::v1::StatusReply& status, const std::string& node, bool on);
+// After `standby off`, if givebacks are automatic.
+Judgement judge_returned(const control::v1::StatusReply& status, const std::string& node);
 // Succeeds once the pool's directives are stored on disk.
 Judgement judge_stored(const control::v1::StatusReply& status, const std::string& pool);
 

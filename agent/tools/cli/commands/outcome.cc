@@ -82,11 +82,11 @@ Wait wait_for_move(DecisionWatch::Goal goal) {
   };
 }
 
-std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& judge, const Ask& asker) {
+std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& judge, const Ask& asker, Duration delay) {
   control::v1::Request request;
   request.mutable_status();
   const SystemClock clock;
-  for (ProgressWatch progress(clock.now());; ::usleep(50'000)) {
+  for (ProgressWatch progress(clock.now() + delay);; ::usleep(50'000)) {
     const auto reply = asker(common, request);
     if (!reply) return std::unexpected(reply.error());
     if (const Judgement outcome = judge(reply->status()); outcome && is_final(reply->status(), *outcome))

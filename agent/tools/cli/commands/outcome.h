@@ -21,7 +21,8 @@ Exit report_command(const Common& common, const control::v1::CommandReply& answe
 
 // Shows the decision's events until the command's pools are served by the node that they move to.
 Wait wait_for_move(DecisionWatch::Goal goal);
-// Asks for the status until `judge` decides, or nothing has moved for a while.
-std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& judge, const Ask& asker = ask);
+// Asks for the status until `judge` decides, or nothing has moved for a while. Nothing need move during `delay`.
+std::expected<Outcome, Failure> poll_until(const Common& common, const Judge& judge, const Ask& asker = ask,
+                                           Duration delay = {});
 
 }  // namespace hapair::cli

@@ -82,6 +82,17 @@ Exit accept_storage(const Common& common, OperationOptions options) {
   return run_operation(common, "pool-accept-storage", options, wait);
 }
 
+// An empty `node` is this one.
+std::expected<Outcome, Failure> wait_for_standby(const Common& common, const std::string& node, bool on) {
+  const auto config = agent::load_agent_config(common.config);
+  const bool pools_return = !on && config && config->giveback.automatic;
+  const Judge judge = [&](const StatusReply& status) {
+    const std::string& name = node.empty() ? status.node() : node;
+    return pools_return ? judge_returned(status, name) : judge_standby(status, name, on);
+  };
+  return poll_until(common, judge, ask, pools_return ? config->giveback.stable : Duration());
+}
+
 void add_wait(arguments::Command command, OperationOptions& options) {
   command.add_flag("--wait", options.wait, "wait for the outcome, and fail if it does not succeed");
 }
@@ -152,15 +163,15 @@ void add_standby(CommandLine& line) {
       "standby", {.what = "empty a node, for example to patch it", .example = "hapair standby on --wait"});
   for (const bool on : {true, false}) {
     const std::string name = on ? "on" : "off";
-    const Judge judge = [given, on](const StatusReply& status) {
-      return judge_standby(status, given->node.empty() ? status.node() : given->node, on);
+    const Wait wait = [given, on](const Common& common, const control::v1::CommandReply&) {
+      return wait_for_standby(common, given->node, on);
     };
     arguments::Command command = line.add(
         name,
         {.what = on ? "move a node's pools to its partner, and take none, even if the partner fails"
                     : "let the node serve pools again",
          .example = "hapair standby " + name + " --wait"},
-        [&line, given, name, judge] { return operate(line.common(), "standby-" + name, *given, judge); }, group);
+        [&line, given, name, wait] { return run_operation(line.common(), "standby-" + name, *given, wait); }, group);
     command.add_option("node", given->node, "the node (default: this one)").type_name("NODE");
     if (on) given->hold.add_to(command);
     if (!on) command.add_flag("--ignore-vetoes", given->ignore_vetoes, "even if its configuration is outdated");

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "agent/core/model/engine_events.h"
@@ -28,7 +29,7 @@ bool ProgressWatch::keep_waiting(Instant now, const control::v1::StatusReply& st
   }
   first_runs_ = std::move(running);
   if (!first_runs_.empty()) progressed_at_ = now;
-  if (anything_moves(status)) moved_at_ = now;
+  if (anything_moves(status)) moved_at_ = std::max(moved_at_, now);
   return now - moved_at_ <= kLongestStandstill && now - progressed_at_ <= kLongestWait;
 }
 
