@@ -11,6 +11,7 @@ namespace hapair::ccm {
 namespace {
 
 constexpr std::size_t kNowhere = std::string::npos;
+constexpr std::size_t kLongestKey = 40;
 
 bool is_wide(std::string_view text) {
   return text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") ||
@@ -25,6 +26,8 @@ std::expected<std::string, TextProblem> plain_json(std::string text) {
         0, "the file is in UTF-16 or UTF-32; save it as UTF-8, for example with: iconv -f UTF-16 -t UTF-8"});
   }
   int depth = 0;
+  int values = 0;
+  std::string_view section;      // the last key at the top level
   std::size_t comma = kNowhere;  // a comma after a value, followed only by blanks and comments
   bool after_value = false;
   for (Token token = next_token_or_comment(text, 0); !token.text.empty();
@@ -39,6 +42,11 @@ std::expected<std::string, TextProblem> plain_json(std::string text) {
     if ((c == '{' || c == '[') && ++depth > kMaxNesting) {
       return std::unexpected(TextProblem{at, "objects and lists are nested more than " + std::to_string(kMaxNesting) +
                                                  " levels deep; check the brackets"});
+    }
+    if (depth == 1 && c == '"') section = token.text.substr(0, kLongestKey);
+    if (c == ',' && ++values >= kMaxValues) {
+      return std::unexpected(TextProblem{at, "the file has more than " + std::to_string(kMaxValues) +
+                                                 " values; that limit is reached in " + std::string(section)});
     }
     if (c == '}' || c == ']') {
       --depth;

@@ -10,6 +10,7 @@
 namespace hapair::ccm {
 
 inline constexpr int kMaxNesting = 64;
+inline constexpr int kMaxValues = 200'000;
 
 struct TextProblem {
   std::size_t at = 0;  // a byte offset

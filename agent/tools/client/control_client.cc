@@ -1,5 +1,6 @@
 #include "agent/tools/client/control_client.h"
 
+#include <google/protobuf/stubs/logging.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -64,6 +65,8 @@ std::expected<ControlClient, Failure> ControlClient::connect(const std::string& 
 }
 
 std::expected<Reply, Failure> ControlClient::ask(control::v1::Request request) {
+  if (const google::protobuf::LogSilencer quiet; !control::v1::Request().ParseFromString(request.SerializeAsString()))
+    return std::unexpected(Failure{Exit::usage, "an argument is not UTF-8; set the terminal or the script to UTF-8"});
   send(std::move(request));
   return receive(false);
 }

@@ -13,7 +13,13 @@ namespace hapair::cli {
 namespace {
 
 std::string service_address_problem(const ccm::PairConfig& pair, const ResourceConfig& resource) {
-  const std::string address = normal_address(resource.parameter("ip"));
+  const std::string given = resource.parameter("ip");
+  const std::string address = normal_address(given);
+  // An agent may resolve a host name.
+  if (const std::string bare = given.substr(0, given.find_first_of("/%"));
+      !bare.empty() && (bare.contains(':') || bare.find_first_not_of("0123456789.") == std::string::npos) &&
+      ccm::family_of(bare) == AF_UNSPEC)
+    return not_allowed(given, "an IPv4 or IPv6 address");
   if (const int first = std::atoi(address.c_str());
       address.contains(':') ? address == "::1" || (address.starts_with("ff") && address.find(':') == 4)
                             : first == 127 || first >= 224)

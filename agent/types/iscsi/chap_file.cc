@@ -39,6 +39,7 @@ std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) 
   if (!text) return std::unexpected(text.error());
   if (struct stat info{}; ::stat(path.c_str(), &info) != 0 || (info.st_mode & (S_IRWXG | S_IRWXO)) != 0)
     return std::unexpected(path + " can be read by other users; run: chmod 600 " + shell_quoted(path));
+  if (text->contains('\0')) return std::unexpected(path + " has zero bytes, as UTF-16 does; save it as UTF-8");
   const std::vector<std::string> lines =
       files::entries_of(text->substr(text->starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
   std::vector<std::string> words;
@@ -46,9 +47,7 @@ std::expected<ChapSecrets, std::string> read_chap_file(const std::string& path) 
   for (const std::string& line : lines) {
     const std::vector<std::string> pair = files::split_trimmed(line, " \t");
     // LIO takes a value that begins with NULL for none.
-    const auto fits = [](const std::string& word) {
-      return word.size() <= kLongestWord && !word.starts_with("NULL") && !word.contains('\0');
-    };
+    const auto fits = [](const std::string& word) { return word.size() <= kLongestWord && !word.starts_with("NULL"); };
     valid &= pair.size() == 2 && pair[1].size() >= kShortestSecret && std::ranges::all_of(pair, fits);
     words.insert(words.end(), pair.begin(), pair.end());
   }

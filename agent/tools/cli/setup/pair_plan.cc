@@ -217,7 +217,7 @@ std::expected<void, std::string> take_service_address(std::string_view text, Pla
     return std::unexpected(not_allowed(text, "an address with its prefix, such as 192.0.2.10/24"));
   if (std::ranges::count(into.addresses, *address, &PlannedAddress::ip) > 0)
     return std::unexpected(*address + " is given twice");
-  into.addresses.push_back({*address, length});
+  into.addresses.push_back({*address, slash == text.size() ? "" : std::to_string(std::stoi(length))});
   return {};
 }
 

@@ -5,6 +5,21 @@
     fail_msg: The play needs exactly the two hosts of one pair, without serial or --limit.
     quiet: true
 
+- name: Check the description of each pool
+  ansible.builtin.assert:
+    that:
+      - item is mapping and item.name is defined
+      - item.keys() | difference(['name', 'settings', 'shares', 'removed_shares', 'state']) | length == 0
+      - item.state | default('present') in ['present', 'absent']
+      - item.state | default('present') == 'absent' or item.settings is defined
+      - item.shares | default([]) | type_debug is search('list|Sequence|List')
+      - item.removed_shares | default([]) | type_debug is search('list|Sequence|List')
+    fail_msg: >-
+      Found {{ item }} in hapair_pools. Allowed: name, settings, the lists shares and removed_shares,
+      and state, which is present or absent.
+    quiet: true
+  loop: "{{ hapair_pools }}"
+
 - name: Look for a configuration
   ansible.builtin.stat:
     path: /etc/hapair/hapair.json
