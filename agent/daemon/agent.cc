@@ -188,6 +188,12 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
                     "in {}. Do not restore that file from a backup",
                     config_.state_dir, config_.pair.run_dir));
   }
+  if (!current.discarded.empty()) {
+    log_event(Severity::error, "record-damaged",
+              current.discarded +
+                  ". It was set aside, and the partner's record counts. Maintenance and a disabled takeover or "
+                  "giveback on this node have ended. Check that the disk of state_dir keeps flushed writes");
+  }
   pools_.storage().start(held_pools(started));
   health_->announce_start();
   gate_.start();

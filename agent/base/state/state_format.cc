@@ -304,6 +304,15 @@ std::vector<std::byte> encode_state(const StateIdentity& identity, const Durable
   return bytes;
 }
 
+bool is_damaged_state(std::span<const std::byte> bytes) {
+  StateHeaderLayout header{};
+  if (bytes.size() < sizeof header) return true;
+  std::memcpy(&header, bytes.data(), sizeof header);
+  const bool known =
+      header.magic == kStateMagic && header.version >= kOldestStateVersion && header.version <= kStateVersion;
+  return header.magic == 0 || (known && (header.bytes != bytes.size() || header.crc != crc_of(bytes)));
+}
+
 std::expected<DurableState, std::string> decode_state(const StateIdentity& identity, std::span<const std::byte> bytes) {
   StateHeaderLayout header{};
   if (bytes.size() < sizeof header) {

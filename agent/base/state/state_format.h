@@ -160,5 +160,7 @@ struct StateIdentity {
 std::vector<std::byte> encode_state(const StateIdentity& identity, const DurableState& state);
 // The bytes are untrusted. The error is a phrase that says what is wrong with them.
 std::expected<DurableState, std::string> decode_state(const StateIdentity& identity, std::span<const std::byte> bytes);
+// True for what a lost or torn write leaves. False for a whole record, even of another node or a later release.
+bool is_damaged_state(std::span<const std::byte> bytes);
 
 }  // namespace hapair::agent

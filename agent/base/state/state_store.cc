@@ -98,7 +98,8 @@ std::expected<std::optional<DurableState>, StateProblem> load_state(const std::s
   if (!content) return std::unexpected(StateProblem{"the state cannot be read (" + content.error() + ")", ""});
   auto state = decode_state(identity, std::as_bytes(std::span(*content)));
   if (state) return std::move(*state);
-  return std::unexpected(StateProblem{path + " cannot be used: " + state.error(), keep_aside(state_dir, *content)});
+  return std::unexpected(StateProblem{path + " cannot be used: " + state.error(), keep_aside(state_dir, *content),
+                                      is_damaged_state(std::as_bytes(std::span(*content)))});
 }
 
 std::expected<void, std::string> reset_state(const std::string& state_dir) {

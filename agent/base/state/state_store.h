@@ -35,8 +35,9 @@ namespace hapair::agent {
 std::expected<Fd, std::string> lock_state_dir(const std::string& state_dir, const NodeName& node);
 
 struct StateProblem {
-  std::string what;     // the file and what is wrong with it
-  std::string kept_at;  // the copy; empty if none could be made
+  std::string what;      // the file and what is wrong with it
+  std::string kept_at;   // the copy; empty if none could be made
+  bool damaged = false;  // see is_damaged_state()
 };
 // Empty if there is no state file yet.
 std::expected<std::optional<DurableState>, StateProblem> load_state(const std::string& state_dir,

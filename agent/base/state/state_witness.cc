@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "agent/base/os/folders.h"
 #include "agent/core/ownership/record_merge.h"
 #include "ccm/base/crc32c.h"
 
@@ -61,7 +62,10 @@ std::unique_ptr<StateFile> with_witness(std::unique_ptr<StateFile> file, std::st
 CurrentState load_current_state(const std::string& state_dir, const std::string& run_dir, const StateIdentity& identity,
                                 const BootId& boot_id) {
   CurrentState current{load_state(state_dir, identity)};
-  // Without a record this node holds nothing, and an operator decides about an unreadable one.
+  if (!current.state && current.state.error().damaged && !path_exists(copy_path(run_dir)) &&
+      !path_exists(attempts_path(run_dir)) && reset_state(state_dir))
+    return {std::nullopt, false, current.state.error().what};
+  // Without a record this node holds nothing, and an operator decides about any other unreadable one.
   if (!current.state || !current.state->has_value()) return current;
   const DurableState& found = **current.state;
   const std::vector<std::byte> bytes = encode_state(identity, found);

@@ -21,9 +21,11 @@ std::unique_ptr<StateFile> with_witness(std::unique_ptr<StateFile> file, std::st
 
 struct CurrentState {
   std::expected<std::optional<DurableState>, StateProblem> state;
-  bool repaired = false;  // the state file was stale, and has been merged with the copy in run_dir
+  bool repaired = false;    // the state file was stale, and has been merged with the copy in run_dir
+  std::string discarded{};  // what was wrong with a damaged file of an earlier boot
 };
 // Like load_state(), but repairs a stale file from the copy. Returns a StateProblem if the repair cannot be written.
+// A damaged file of an earlier boot is set aside, because no record holds a pool through a boot.
 CurrentState load_current_state(const std::string& state_dir, const std::string& run_dir, const StateIdentity& identity,
                                 const BootId& boot_id);
 
