@@ -1,6 +1,7 @@
 #include "agent/core/partner/silence.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace hapair::agent {
@@ -30,8 +31,20 @@ void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& 
     return;
   }
   if (was_silent) ended_ = std::max(ended_, since_ - last_heard_);
+  if (was_silent) {
+    std::erase_if(ends_, [this](const auto& end) { return end.second <= since_ - last_heard_; });
+    ends_.emplace_back(since_, since_ - last_heard_);
+  }
   if (!boot.known() || boot != boot_) ended_ = {};
+  if (boot != boot_ || assessment.verdict == heartbeat::Verdict::rebooted) ends_.clear();
   if (heartbeat::answers(assessment.verdict)) longest_ = std::max(longest_, std::exchange(ended_, {}));
+}
+
+std::optional<Instant> Silence::ended_after(Duration least) const {
+  for (const auto& [end, length] : std::views::reverse(ends_)) {
+    if (length >= least) return end;
+  }
+  return std::nullopt;
 }
 
 void Silence::on_step(Instant now, std::optional<Instant> due) {
