@@ -218,10 +218,10 @@ Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
     const FenceTiming theirs = view_.partner.contact().get()->partner;
     due = std::max(due, *until + theirs.wait + theirs.acting + kSplitMargin);
   }
-  // The partner may have sent a power-off in an earlier silence, which could still take effect.
+  // The partner may have sent a power-off in an earlier split, which could still take effect.
   if (const std::optional<Contact>& contact = view_.partner.contact().get();
       contact && contact->partner.acting > Duration{}) {
-    if (const auto ended = view_.partner.silence().ended_after(contact->partner.wait))
+    if (const auto ended = view_.partner.silence().split_ended_after(contact->partner.wait))
       due = std::max(due, *ended + contact->partner.acting + kSplitMargin);
   }
   // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
