@@ -1,8 +1,10 @@
 """Runs the resources of a configured pool one action at a time, with the arguments that hapaird gives them."""
 
 import shlex
+import statistics
+import time
 
-from driver import LONG_S, MachineError
+from driver import LONG_S, MachineError, show
 
 RUNNING, NOT_RUNNING = 0, 7
 ADDRESS_PARAMETERS = ("ip", "cidr_netmask", "nic", "netns", "gateway", "create_netns")
@@ -13,6 +15,7 @@ class RecipePool:
         self.machine = machine
         self.pair = config["pair"]
         self.name = name
+        self.times = {}  # by action and type, the seconds of each run
         self.resources = next(pool for pool in config["pools"] if pool["name"] == name)["resources"]
 
     def parameters_of(self, name):
@@ -41,8 +44,18 @@ class RecipePool:
             if status != wanted:
                 raise MachineError(f"{action} of {resource['type']} returned {status}, not {wanted}: {said.strip()}")
 
+    def timed(self, action, resources):
+        for resource in resources:
+            began = time.monotonic()
+            self.act(action, [resource])
+            self.times.setdefault(f"{action} of {resource['type']}", []).append(time.monotonic() - began)
+
+    def show_times(self):
+        for what, times in self.times.items():
+            show(f"{what}: {min(times):.2f} / {statistics.median(times):.2f} / {max(times):.2f} s, n = {len(times)}")
+
     def start(self):
-        self.act("start", self.resources)
+        self.timed("start", self.resources)
 
     def monitor(self, wanted):
         self.act("monitor", [each for each in self.resources if ":heartbeat:" not in each["type"]], wanted)
@@ -52,4 +65,4 @@ class RecipePool:
         self.act("start", [resource for resource in self.resources if resource["name"] == name])
 
     def stop(self):
-        self.act("stop", reversed(self.resources))
+        self.timed("stop", reversed(self.resources))

@@ -315,6 +315,7 @@ def scenario(lab, built, given):
             recipe.run(upgrade=lambda: given.release and machine.use_agents("current"))
             if not given.release:
                 recipe.check_grants()
+            recipe.resources.show_times()
             show(f"{case} has passed: {time.monotonic() - began:.0f} s")
         except MachineError as error:
             failed.append(case)
