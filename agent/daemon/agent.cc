@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <functional>
+#include <ranges>
 #include <utility>
 #include <variant>
 
@@ -273,6 +274,13 @@ void Agent::apply(EngineOutput output) {
 void Agent::exit_if_due() {
   if (!engine_.may_exit() && !(restarting_ && why_not_now().empty() && !engine_.changing_pools())) return;
   if (!restarts_in_place()) sd_notify(0, "STOPPING=1");
+  // Nothing would ever open the gate, so no other program on this node could use the pools' addresses.
+  const bool all_stopped =
+      std::ranges::all_of(std::views::iota(PoolIndex{0}, config_.pools.size()), [this](PoolIndex pool) {
+        const PoolState state = engine_.pool_report(pool).state;
+        return state == PoolState::unsettled || state == PoolState::elsewhere || state == PoolState::released;
+      });
+  if (all_stopped && !leaves_pools_running()) gate_.close_at({});
   link_.leave();
   sd_event_exit(loop_, 0);
 }

@@ -38,6 +38,7 @@ PoolServices::PoolServices(sd_event* loop, const Clock& clock, ProcessRunner& ru
       resources_(loop, runner, config.pools, places_,
                  [this](ResourceId id, ResourceAction action, ActionResult result) {
                    hung_.on_done(id, result);
+                   if (action == ResourceAction::start) starts_.end(instance_name(id));
                    storage_.after_action(id, action, result);
                    outputs_.step(ActionDone{id, action, std::move(result)});
                  }),
@@ -55,12 +56,18 @@ void PoolServices::start() {
 }
 
 void PoolServices::run(const RunResource& command, Duration interval) {
-  if (auto result = storage_.before_action(command.resource, command.action))
-    return resources_.skip(command.resource, command.action, std::move(*result));
+  auto result = storage_.before_action(command.resource, command.action);
+  if (!result && command.action == ResourceAction::start) result = starts_.begin(instance_name(command.resource));
+  if (result) return resources_.skip(command.resource, command.action, std::move(*result));
   hung_.on_begun(command);
   resources_.run(command.resource, command.action, interval, command.care,
                  storage_.corrections(command.resource, command.action),
                  command.action == ResourceAction::stop ? hung_.shorter_stop(command.resource) : command.timeout);
+}
+
+std::string PoolServices::instance_name(ResourceId id) const {
+  const PoolConfig& pool = config_.pools[id.pool];
+  return pool.name.text() + "." + pool.resources[id.resource].name;
 }
 
 void PoolServices::reconfigure(bool pools_changed) {

@@ -18,6 +18,7 @@
 #include "agent/daemon/pool_storage.h"
 #include "agent/daemon/resources/agent_advice.h"
 #include "agent/daemon/resources/hung_services.h"
+#include "agent/daemon/resources/interrupted_starts.h"
 #include "agent/daemon/resources/resources.h"
 #include "agent/health/reachability/network_watch.h"
 #include "agent/types/reservation/new_disk_watch.h"
@@ -57,6 +58,7 @@ class PoolServices {
   void reserve_new_disks() const;
   void order_units();
   void warn_of_parameters();
+  [[nodiscard]] std::string instance_name(ResourceId id) const;
 
   sd_event* loop_;
   const Clock& clock_;
@@ -68,6 +70,7 @@ class PoolServices {
   PoolStorage storage_;
   Resources resources_;
   HungServices hung_;
+  InterruptedStarts starts_{config_.pair.run_dir};
   std::optional<AgentAdvice> advice_;
   std::set<std::string> warned_;
   std::optional<NetworkWatch> network_;

@@ -81,7 +81,7 @@ def full_vm_stages() -> list[Stage]:
         *in_parts("vm-drbd", "pools on DRBD", "drbd --setup plain", "--case", DRBD),
         *in_parts("vm-witness", "pools on DRBD with a witness", "drbd --setup witness", "--case", DRBD_WITNESS),
         *in_parts("vm-gate", "pools on DRBD without a watchdog", "drbd --setup gate", "--case",
-                  {"daemons": "silenced pause", "links": "witness-lost cut-off", "power": "mains"}),
+                  {"daemons": "silenced pause ended", "links": "witness-lost cut-off", "power": "mains"}),
         vm("vm-witness-manual", "the manual's witness on a third machine",
            "drbd --setup third-machine --case mains --case witness-boots-late"),
         *in_parts("vm-drbd-layers", "LVM and ZFS on DRBD, beside a reserved pool", "drbd --setup layers", "--case",

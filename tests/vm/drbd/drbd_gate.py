@@ -51,11 +51,22 @@ class OneSidedClient:
 
 class GateCases(WitnessCases):
     lab_class = GateLab
-    faults = ("silenced", "pause", "witness-lost", "cut-off", "mains")
+    faults = ("silenced", "pause", "witness-lost", "cut-off", "mains", "ended")
 
     def set_up(self):
         super().set_up()
         expect(all(server.ask("status")["gated"] for server in self.lab.servers), "both leases rest on the gate")
+
+    def ended(self, victim):
+        """Once hapaird has ended in order, something else may use a pool's address there."""
+        address, port = self.pool_of(victim).address, "eth1"
+        self.lab.alpha.must("hapair pair stop", LONG_S)
+        self.lab.on_servers(lambda server: server.must("systemctl stop hapaird", LONG_S))
+        victim.must(f"sleep 5; ip address add {address}/24 dev {port}")
+        wait("the address answers", lambda: self.lab.client.run(f"busybox ping -c 1 -W 2 {address}")[0] == 0)
+        victim.must(f"ip address delete {address}/24 dev {port}")
+        self.lab.on_servers(lambda server: server.must("systemctl start hapaird", LONG_S))
+        wait("the pair starts", lambda: self.lab.alpha.run("hapair pair start", LONG_S)[0] == 0)
 
     def silenced(self, victim):
         """Its daemons die and its first link is cut, while its kernel goes on serving the client network."""
