@@ -56,6 +56,7 @@ hapair_host_test(host.apply.short apply_test.py Changes.test_a_pair_is_set_up_an
   Replacement.test_a_survivor_with_a_file_of_its_own)
 hapair_host_test(host.apply apply_test.py)
 hapair_host_test(host.jobs jobs_test.py)
+hapair_host_test(host.operators operators_test.py)
 hapair_host_test(host.rules.commands rules_test.py Sequences Shares)
 hapair_host_test(host.rules.running rules_test.py RunningPair Edits)
 hapair_host_test(host.rules.long rules_test.py ManySequences)
@@ -67,7 +68,7 @@ hapair_host_test(host.granted.nfs granted_test.py Nfs)
 hapair_host_test(host.granted.smb granted_test.py Smb ShortestSmbCommands)
 hapair_host_test(host.granted.shortest granted_test.py ShortestCommands)
 hapair_host_test(host.smb.shares smb_shares_test.py)
-set_tests_properties(host.apply host.jobs host.rules.running host.rules.long host.granted.smb host.smb.shares
+set_tests_properties(host.apply host.jobs host.operators host.rules.running host.rules.long host.granted.smb host.smb.shares
   PROPERTIES LABELS long-host TIMEOUT 3600)
 hapair_host_test(host.smb smb_test.py Recipe)
 hapair_host_test(host.smb.access smb_access_test.py)

@@ -34,8 +34,8 @@ class ReadinessWatchTest : public testing::Test, private Clock, private ProcessR
 
   static std::string disk(int number) { return "/dev/disk" + std::to_string(number); }
 
-  void advance(int seconds) {
-    for (int step = 0; step < seconds; ++step) {
+  void advance(int steps) {
+    for (int step = 0; step < steps; ++step) {
       now_ += std::chrono::seconds(1);
       watch_.poll();
       for (auto call = calls_.begin(); call != calls_.end();) call = answer(*call) ? calls_.erase(call) : ++call;

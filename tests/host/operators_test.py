@@ -1,0 +1,157 @@
+"""Two operators who change a pair at once, and faults that must stay on their node.
+
+usage: operators_test.py BUILD_FOLDER [TEST...]"""
+
+import json
+import os
+import random
+import subprocess
+import sys
+import unittest
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+import apply_test
+from fresh_servers import NUMBERS, wait_until
+from smb_pair import FILE, SmbPair, Writer
+
+KILLED = (-9, 137)
+KILLING_AGENT = """#!/bin/sh
+case $1 in
+  start) [ ! -e /run/deadly ] || { kill -KILL $PPID; exit 1; }; touch /run/started ;;
+  stop) rm -f /run/started ;;
+  monitor) [ -e /run/started ] || exit 7 ;;
+  meta-data) echo '<resource-agent name="deadly"/>' ;;
+esac
+"""
+
+
+class Office(unittest.TestCase):
+    def set_up(self, settings=""):
+        self.pair = SmbPair(apply_test.BUILD_FOLDER, self.addCleanup)
+        self.addCleanup(lambda: self.assertEqual(self.pair.fenced(), []))
+        done = self.pair.set_up(self.pair.pool("office", "beta", 100, settings))
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return self.pair
+
+
+class Commands(Office):
+    ROUNDS = 3
+
+    def shares(self, node):
+        listed = self.pair.ask(node, "share", "list", "office")["shares"]
+        return {each["value"] for each in listed if each["key"] == "share"}
+
+    def run_round(self, draw, commands):
+        def run(node, words, limit_s):
+            return self.pair.run(node, "timeout", "--signal=KILL", str(limit_s), "hapair", *words, *self.pair.via)
+        with ThreadPoolExecutor() as pool:
+            runs = [pool.submit(run, draw.choice(tuple(NUMBERS)), words, draw.choice((draw.uniform(0.1, 6), 300, 300)))
+                    for words in commands]
+        return [each.result() for each in runs]
+
+    def test_the_result_is_that_of_the_successful_commands(self):
+        """Each command of a round names another share, so every order has the same result."""
+        draw = random.Random(int(os.environ.get("HAPAIR_SEED", 1)))
+        pair = self.set_up("share=docs,share=first,share=second")
+        present, successes = self.shares("alpha"), 0
+        for number in range(self.ROUNDS):
+            changes = [("add", f"new{number}{letter}") for letter in "ab"]
+            changes += [("remove", name) for name in draw.sample(sorted(present - {"docs"}), len(present) > 1)]
+            commands = [("share", verb, "office", f"share={name}") for verb, name in changes]
+            results = self.run_round(draw, commands + [("key", "rotate")] * 2)
+            killed = any(done.returncode in KILLED for done in results)
+            for done in results:
+                self.assertTrue(done.returncode == 0 or killed, done.stdout + done.stderr)
+            if killed:
+                pair.hapair("alpha", "key", "rotate", *pair.via)
+                pair.hapair("alpha", "apply", *pair.via)
+            found = self.shares("alpha")
+            for (verb, name), done in zip(changes, results):
+                successes += done.returncode == 0
+                if done.returncode == 0 or (done.returncode in KILLED and (name in found) == (verb == "add")):
+                    present ^= {name}
+            self.assertEqual(found, present, [done.stdout + done.stderr for done in results])
+            for command in (f"cat {FILE}", "hapair key status"):
+                self.assertEqual(pair.shell("alpha", command), pair.shell("beta", command))
+        self.assertGreater(successes, 0)
+
+    def test_a_partner_gets_the_files_that_it_lacks(self):
+        pair = self.set_up()
+        pair.shell("alpha", "mkdir -m 750 /etc/more; umask 027; echo 'server string = ours' >/etc/more/smb.conf")
+        added = pair.pool("second", "beta", 101, "include=/etc/more/smb.conf")[1]
+        self.assertIn("copy /etc/more/smb.conf", pair.hapair("alpha", "pool", "add", added, "--dry-run", *pair.via))
+        pair.shell("beta", "test ! -e /etc/more")
+        pair.hapair("alpha", "pool", "add", added, *pair.via)
+        pair.wait_served("beta", "second")
+        self.assertEqual(pair.shell("beta", "stat -c %a /etc/more /etc/more/*; cat /etc/more/smb.conf"),
+                         "750\n640\nserver string = ours\n")
+
+    def test_standby_off_waits_until_the_pools_are_home(self):
+        pair = self.set_up()
+        pair.hapair("alpha", "standby", "on", "beta", "--wait")
+        pair.hapair("alpha", "standby", "off", "beta", "--wait")
+        self.assertEqual(pair.ask("beta", "status")["pools"][0]["state"], "serving")
+        done = subprocess.run([*pair.command("alpha", "hapair", "pool", "stop", "office"), b"--reason=B\xfcro"],
+                              capture_output=True, text=True, check=False)
+        self.assertEqual((done.returncode, "UTF-8" in done.stderr), (2, True), done.stderr)
+
+
+class Faults(Office):
+    def test_a_frozen_pool_moves(self):
+        pair = self.set_up()
+        pair.set_password("beta", "office")
+        writer = Writer(pair, "smb://10.88.2.100/office/file")
+        writer.wait_writes()
+        self.addCleanup(pair.run, "beta", "fsfreeze", "--unfreeze", "/var/lib/office")
+        pair.shell("beta", "fsfreeze --freeze /var/lib/office")
+        wait_until(lambda: "D" in pair.shell("beta", "ps -L -o state= -C smbd"), "a write waits for the thaw")
+        pair.move("office", "alpha")
+        writer.wait_writes()
+        self.assertEqual(writer.finish(), 0)
+
+    def test_a_node_with_a_full_run_folder_reloads_and_takes_over(self):
+        pair = self.set_up()
+        config = json.loads(pair.shell("alpha", f"grep -v '^ *//' {FILE}"))
+        config["pools"].append({"name": "b", "home": "beta", "resources": [
+            {"name": "ip", "type": "address", "parameters": {"ip": "10.88.1.101", "cidr_netmask": 24}}]})
+        pair.shell("alpha", "mount -o remount,size=$(( $(df -k --output=used /run | tail -1) + 256 ))k /run")
+        pair.run("alpha", "dd", "if=/dev/zero", "of=/run/filler", "bs=4k", "count=512")
+        for node in NUMBERS:
+            pair.shell(node, f"cat >{FILE}; hapair reload", json.dumps(config))
+        pair.wait_served("beta", "b")
+        self.assertEqual(len(pair.events("alpha", "reloaded")), 1)
+        pair.wait_health("beta", "/run is full")
+        pair.run("alpha", "dd", "if=/dev/zero", "of=/run/filler2", "bs=4k", "count=512")
+        pair.cut_power("beta", "office")
+
+    def test_a_start_that_kills_hapaird_leaves_the_pool_to_the_partner(self):
+        pair = self.set_up()
+        config = json.loads(pair.shell("alpha", f"grep -v '^ *//' {FILE}"))
+        config["pools"][0]["resources"].append({"name": "deadly", "type": "ocf:test:deadly"})
+        for node in NUMBERS:
+            pair.shell(node, "cd /usr/lib/ocf/resource.d; mkdir test; cat >test/deadly; chmod 755 test/deadly",
+                       KILLING_AGENT)
+        pair.shell("alpha", f"cat >{FILE}", json.dumps(config))
+        pair.hapair("alpha", "apply", *pair.via)
+        pair.shell("alpha", "touch /run/deadly")
+        pair.run("beta", "hapair", "pool", "move", "office", "alpha")
+        wait_until(lambda: "has ended during each" in str(pair.events("alpha", "resource-failed")), "the start fails",
+                   lambda: pair.shell("alpha", "hapair events --last 20"))
+        pair.wait_served("beta", "office")
+
+    def test_an_emptied_record_needs_no_operator(self):
+        pair = self.set_up()
+        pair.hapair("alpha", "pair", "stop")
+        for node in NUMBERS:
+            pair.shell(node, "systemctl stop hapaird ccmd")
+        pair.shell("alpha", ": >/var/lib/hapair/state")
+        for node in NUMBERS:
+            pair.shell(node, f"echo {uuid.uuid4()} >/run/boot_id; rm -rf /run/hapair/*; systemctl start ccmd hapaird")
+        pair.wait_served("beta", "office")
+        self.assertEqual(len(pair.events("alpha", "record-damaged")), 1)
+        pair.wait_health("alpha", "HEALTH OK")
+
+
+if __name__ == "__main__":
+    sys.exit(apply_test.main())
