@@ -500,9 +500,12 @@ std::uint64_t PartnerWatch::Network::lost_before(const ccm::BeatView& beat) cons
   return numbered && beat.sequence > last->sequence ? beat.sequence - last->sequence - 1 : 0;
 }
 
-// True if the network's last heartbeat was created after the rails fell silent, allowing for its lag.
+// True if the network's last heartbeat was created after the rails fell silent, allowing for its lag. A disk that has
+// paused delivers older ones, which their counter gives away.
 bool PartnerWatch::outlived_rails(const Network& network) const {
-  return network.made() - rail_.last_moved() > 2 * limits_.pace;
+  const bool seen_on_rail = network.lag != Duration{} && proven_ && proven_->incarnation == network.last->incarnation &&
+                            network.last->news.ccm_beat <= proven_->ccm_beat;
+  return !seen_on_rail && network.made() - rail_.last_moved() > 2 * limits_.pace;
 }
 
 // The live network with the newest heartbeat.

@@ -175,6 +175,18 @@ TEST_F(WatchingDisk, nor_is_one_that_is_read_when_the_partner_is_unreachable_alr
   EXPECT_EQ(verdict(), Verdict::unreachable);
 }
 
+TEST_F(WatchingDisk, AHeartbeatOlderThanTheLastPageShowsNoLifeHoweverLateItIs) {
+  waits(60);
+  ASSERT_EQ(verdict(), Verdict::unreachable);
+  old_beats_ = true;
+  beats_on(0);
+  waits(10);
+  EXPECT_EQ(verdicts_, std::vector{Verdict::unreachable});
+  old_beats_ = false;
+  beats_on(0);
+  EXPECT_EQ(verdict(), Verdict::interconnect_lost);
+}
+
 TEST_F(WatchingDisk, one_that_beats_on_is_cut_off_from_the_rails) {
   for (int i = 0; i < 3; ++i) {
     waits(10);

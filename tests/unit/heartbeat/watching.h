@@ -99,6 +99,7 @@ class Watching : public ::testing::Test {
     seen.beat.emplace();
     seen.beat->network = static_cast<std::uint8_t>(network);
     seen.beat->incarnation = page_.incarnation;
+    seen.beat->news.ccm_beat = old_beats_ ? page_.ccm_beat - 1 : page_.ccm_beat + 1;
     seen.beat->boot_id = page_.boot_id;
     seen.beat->sequence = ++sent_[network % sent_.size()];
     if (const auto changed = watch_.observe(seen)) verdicts_.push_back(changed->verdict);
@@ -134,6 +135,7 @@ class Watching : public ::testing::Test {
   std::array<std::uint64_t, 4> sent_{};  // beats over each network
   ccm::PageProof proof_ = ccm::PageProof::session;
   bool ccm_beats_ = true;
+  bool old_beats_ = false;  // the networks deliver heartbeats from before the last page
   bool agent_beats_ = true;
   std::vector<Verdict> verdicts_;
 };

@@ -18,10 +18,11 @@ class BackportsKernel(Kernel):
         for package in (image, *(f"linux-{part}-{self.version}" for part in ("base", "binary", "modules"))):
             if package == image or package in needed:
                 unpack(package, folder, self.suite)
-        kernel = Path(folder, "boot", f"vmlinuz-{self.version}")
-        if not kernel.exists():
-            kernel.parent.mkdir(exist_ok=True)
-            kernel.symlink_to(f"../usr/lib/modules/{self.version}/vmlinuz")
+        for name in ("vmlinuz", "config"):
+            file = Path(folder, "boot", f"{name}-{self.version}")
+            if not file.exists():
+                file.parent.mkdir(exist_ok=True)
+                file.symlink_to(f"../usr/lib/modules/{self.version}/{name}")
 
     def files_of(self, *modules):
         """Later kernels have these algorithms in libraries."""
