@@ -79,11 +79,14 @@ class Commands(Office):
     def test_a_partner_gets_the_files_that_it_lacks(self):
         pair = self.set_up()
         pair.shell("alpha", "mkdir -m 750 /etc/more; umask 027; echo 'server string = ours' >/etc/more/smb.conf")
-        added = pair.pool("second", "beta", 101, "include=/etc/more/smb.conf")[1]
-        self.assertIn("copy /etc/more/smb.conf", pair.hapair("alpha", "pool", "add", added, "--dry-run", *pair.via))
+        config = json.loads(pair.shell("alpha", f"grep -v '^ *//' {FILE}"))
+        server = next(each for each in config["pools"][0]["resources"] if each["name"] == "smb")
+        server["parameters"]["include"] = "/etc/more/smb.conf"
+        pair.shell("alpha", f"cat >{FILE}", json.dumps(config))
+        self.assertIn("copy /etc/more/smb.conf", pair.hapair("alpha", "apply", "--dry-run", *pair.via))
         pair.shell("beta", "test ! -e /etc/more")
-        pair.hapair("alpha", "pool", "add", added, *pair.via)
-        pair.wait_served("beta", "second")
+        pair.hapair("alpha", "apply", *pair.via)
+        pair.wait_served("beta", "office")
         self.assertEqual(pair.shell("beta", "stat -c %a /etc/more /etc/more/*; cat /etc/more/smb.conf"),
                          "750\n640\nserver string = ours\n")
 
