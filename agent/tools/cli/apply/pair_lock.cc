@@ -28,15 +28,18 @@ std::expected<PairLock, std::string> PairLock::take(const Common& common, const 
   if (!file.valid()) return std::unexpected(errno_text("cannot lock " + path));
   const SystemClock clock;
   const Instant start = clock.now();
+  bool gives_way = false;
   for (bool told = false;; std::this_thread::sleep_for(std::chrono::milliseconds(300))) {
     std::string busy_node = node;
-    if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0) {
+    if (gives_way || ::flock(file.get(), LOCK_EX | LOCK_NB) == 0) {
       auto theirs = partner == nullptr ? NodeIdentity() : partner->identify();
       if (!theirs) return std::unexpected(partner->name() + ": " + theirs.error());
       // The caller refuses an answer from this node itself.
-      if (!theirs->changing || theirs->node == node) return PairLock(std::move(file), std::move(*theirs));
+      const bool is_free = !theirs->changing || theirs->node == node;
+      if (is_free && !gives_way) return PairLock(std::move(file), std::move(*theirs));
       busy_node = partner->name();
-      if (busy_node < node) ::flock(file.get(), LOCK_UN);
+      gives_way = !is_free && busy_node < node;
+      if (gives_way) ::flock(file.get(), LOCK_UN);
     }
     if (clock.now() > start + kLongestLockWait)
       return std::unexpected("another command on " + busy_node + " is still changing the pair");

@@ -2,7 +2,8 @@
 //
 // A command locks a file on its own node, and then asks whether the partner's is locked. Of two commands that do so on
 // different nodes, at least one sees the other. The node whose name sorts first keeps its lock meanwhile, and the other
-// gives way. No lock is held on the partner, so the kernel frees the pair when the command or its node dies.
+// gives way: it waits without its lock until the partner's is free. No lock is held on the partner, so the kernel frees
+// the pair when the command or its node dies.
 #pragma once
 
 #include <expected>
