@@ -76,6 +76,15 @@ class Commands(Office):
                 self.assertEqual(pair.shell("alpha", command), pair.shell("beta", command))
         self.assertGreater(successes, 0)
 
+    def test_commands_on_both_nodes_take_turns_over_a_slow_shell(self):
+        pair = self.set_up()
+        slow = pair.folder / "slow"
+        slow.write_text(f'#!/bin/sh\nsleep 0.5\n{pair.via[1]} "$@" && sleep 0.5\n')
+        slow.chmod(0o755)
+        with ThreadPoolExecutor() as pool:
+            runs = [pool.submit(pair.hapair, node, "apply", "--via", str(slow)) for node in ("alpha", "beta", "beta")]
+        self.assertEqual([each.exception() for each in runs], [None] * 3)
+
     def test_a_partner_gets_the_files_that_it_lacks(self):
         pair = self.set_up()
         pair.shell("alpha", "mkdir -m 750 /etc/more; umask 027; echo 'server string = ours' >/etc/more/smb.conf")
@@ -85,6 +94,16 @@ class Commands(Office):
         pair.shell("alpha", f"cat >{FILE}", json.dumps(config))
         self.assertIn("copy /etc/more/smb.conf", pair.hapair("alpha", "apply", "--dry-run", *pair.via))
         pair.shell("beta", "test ! -e /etc/more")
+        for change, refusal in (("truncate -s 5M $f", "cannot be copied"),
+                                ("useradd --no-log-init bob; chown bob $f", "belongs to the user bob")):
+            pair.shell("alpha", f"f=/etc/more/smb.conf; cp -p $f $f.kept; {change}")
+            done = pair.run("alpha", "hapair", "apply", *pair.via)
+            self.assertIn(refusal, " ".join((done.stdout + done.stderr).split()))
+            pair.shell("beta", "test ! -e /etc/more")
+            pair.shell("alpha", "f=/etc/more/smb.conf; mv $f.kept $f")
+        pair.shell("beta", "mkdir /etc/more; ln -s /not/mounted /etc/more/smb.conf")
+        self.assertNotIn("copy /etc/more", pair.run("alpha", "hapair", "apply", "--dry-run", *pair.via).stdout)
+        pair.shell("beta", "rm -r /etc/more")
         pair.hapair("alpha", "apply", *pair.via)
         pair.wait_served("beta", "office")
         self.assertEqual(pair.shell("beta", "stat -c %a /etc/more /etc/more/*; cat /etc/more/smb.conf"),

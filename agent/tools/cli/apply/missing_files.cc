@@ -4,7 +4,6 @@
 #include <array>
 #include <filesystem>
 #include <utility>
-#include "agent/base/os/folders.h"
 #include "agent/config/exposure.h"
 #include "agent/config/named_files.h"
 #include "agent/tools/cli/apply/backup_collection.h"
@@ -49,7 +48,8 @@ std::expected<Delivery, std::string> delivery_of_files(const std::set<std::strin
 
 void plan_missing_files(const Delivery& delivery, NodePlan& plan) {
   for (const std::string& path : delivery.offered_files) {
-    if (path_exists(path)) continue;
+    // A link may lead to a file system that is not mounted yet.
+    if (std::error_code ignored; std::filesystem::exists(std::filesystem::symlink_status(path, ignored))) continue;
     plan.missing_files.insert(path);
     const auto names_it = [&path](const std::string& line) { return line.contains(path); };
     std::erase_if(plan.problems, names_it);

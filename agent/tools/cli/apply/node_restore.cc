@@ -1,5 +1,7 @@
 #include "agent/tools/cli/apply/node_restore.h"
 
+#include <grp.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <algorithm>
@@ -154,6 +156,13 @@ std::expected<void, std::string> restore_files(const Common& common, const Deliv
 }
 
 std::expected<void, std::string> create_missing_files(const Delivery& delivery) {
+  for (const auto& [path, owners] : delivery.attributes) {
+    if (!delivery.secrets.contains(path)) continue;
+    if (!owners.user.empty() && ::getpwnam(owners.user.c_str()) == nullptr)
+      return std::unexpected(path + " belongs to the user " + owners.user + "; create that user on both nodes");
+    if (!owners.group.empty() && ::getgrnam(owners.group.c_str()) == nullptr)
+      return std::unexpected(path + " belongs to the group " + owners.group + "; create that group on both nodes");
+  }
   for (const auto& [path, content] : delivery.secrets) {
     if (auto done = create_if_missing(path, path, delivery); !done) return done;
   }

@@ -159,6 +159,7 @@ class PairApply {
       return partner + " lacks the key, so it seems to be a new server; run: hapair join";
     if (options_.partner_down && (own.links_change || own.held))
       return "the links cannot change while " + partner + " is down, because it could not rejoin";
+    if (const auto files = delivery_of_files(theirs.missing_files); !files) return files.error();
     if (std::string lack = options_.force ? "" : find_lack(); !lack.empty()) return lack + ", or add --force";
     if (options_.force || request_.replaces_server) return {};
     if (std::ranges::count(plans_, nodes_[kOwnNode].name(), &NodePlan::outdated_node) > 0)
