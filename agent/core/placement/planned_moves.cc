@@ -100,7 +100,7 @@ void PlannedMoves::follow_orders(PoolIndex pool) {
   Entry& entry = entries_[pool];
   const StandbyDirectives standby = view_.store.wanted().standby;
   const std::uint32_t pin = view_.store.wanted(pool).directive.flags() & Directive::kPins;
-  if (entry.standby != standby || entry.pin != pin) entry.giveback_from = entry.untaken_until = Instant();
+  if (entry.standby != standby || entry.pin != pin) forget_failed_moves(pool);
   entry.standby = standby;
   entry.pin = pin;
 }

@@ -19,7 +19,7 @@ bool ProgressWatch::keep_waiting(Instant now, const control::v1::StatusReply& st
   };
   for (const control::v1::PoolStatus& pool : status.pools()) {
     if (seen_.insert(fmt::format("{} {} {}", pool.name(), pool.state(), pool.partner_state())).second)
-      progressed_at_ = now;
+      progressed_at_ = std::max(progressed_at_, now);
     if (pool.partner_state() == agent::PoolState::starting || pool.partner_state() == agent::PoolState::stopping)
       add_action(pool.name() + " " + pool.partner_state());
     for (const control::v1::ResourceStatus& resource : pool.resources()) {
@@ -28,7 +28,7 @@ bool ProgressWatch::keep_waiting(Instant now, const control::v1::StatusReply& st
     }
   }
   first_runs_ = std::move(running);
-  if (!first_runs_.empty()) progressed_at_ = now;
+  if (!first_runs_.empty()) progressed_at_ = std::max(progressed_at_, now);
   if (anything_moves(status)) moved_at_ = std::max(moved_at_, now);
   return now - moved_at_ <= kLongestStandstill && now - progressed_at_ <= kLongestWait;
 }
