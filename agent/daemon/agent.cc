@@ -192,8 +192,9 @@ std::expected<void, std::string> Agent::start(const CurrentState& current, const
   if (!current.discarded.empty()) {
     log_event(Severity::error, "record-damaged",
               current.discarded +
-                  ". It was set aside, and the partner's record counts. Maintenance and a disabled takeover or "
-                  "giveback on this node have ended. Check that the disk of state_dir keeps flushed writes");
+                  ". It was set aside. Maintenance and a disabled takeover or giveback on this node have ended. Other "
+                  "holds remain only if the partner's record is whole. Check that the disk of state_dir keeps flushed "
+                  "writes");
   }
   pools_.storage().start(held_pools(started));
   health_->announce_start();
