@@ -161,7 +161,8 @@ class Holds(Local):
             self.assertIn("for another 59 min", self.run_on("beta", "status"))
             self.run_on("beta", f"{command} --for 1s", 1)
             self.wait_holds((kind, "<b>test</b>", True))
-            self.assertIn('gave the reason "<b>test</b>"; the hold ends after 3600 s', self.run_on("alpha", "events --json").replace('\\"', '"'))
+            self.assertIn('gave the reason "<b>test</b>"; the hold ends after 3600 s',
+                          self.run_on("alpha", "events --json").replace('\\"', '"'))
             self.run_on("beta", f"{command} --for 1s --shorten")
             self.wait_holds()
             self.pair.wait_served("alpha")

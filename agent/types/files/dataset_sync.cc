@@ -45,8 +45,8 @@ std::expected<void, std::string> ensure_dataset_sync(const std::vector<std::stri
   // hapaird ends a start at its own timeout.
   const std::chrono::seconds limit = caller == SyncCaller::monitor ? std::chrono::seconds(4) : std::chrono::hours(1);
   const auto failure = [](const std::expected<std::string, std::string>& ran, const std::string& what) {
-    return std::unexpected("cannot make " + what + " keep acknowledged writes: " +
-                           (ran ? "zfs does not list it" : ran.error()));
+    return std::unexpected("cannot make " + what +
+                           " keep acknowledged writes: " + (ran ? "zfs does not list it" : ran.error()));
   };
   std::vector<std::string> query{"zfs", "get", "-H", "-o", "name,value", "--", "sync"};
   for (const std::string& name : names) {

@@ -21,7 +21,7 @@ class ReadinessWatchTest : public testing::Test, private Clock, private ProcessR
 
   ReadinessWatchTest() {
     std::vector<PoolConfig> pools(kPools);
-    for (int number = 0; PoolConfig& pool : pools) {
+    for (int number = 0; PoolConfig & pool : pools) {
       ResourceConfig& resource = pool.resources.emplace_back();
       resource.type = "ocf:hapair:block-device";
       resource.provider = "hapair";
