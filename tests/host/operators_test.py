@@ -95,7 +95,7 @@ class Commands(Office):
         self.assertIn("copy /etc/more/smb.conf", pair.hapair("alpha", "apply", "--dry-run", *pair.via))
         pair.shell("beta", "test ! -e /etc/more")
         for change, refusal in (("truncate -s 5M $f", "cannot be copied"),
-                                ("useradd --no-log-init bob; chown bob $f", "belongs to the user bob")):
+                                ("groupadd staff2; chgrp staff2 $f", "belongs to the group staff2")):
             pair.shell("alpha", f"f=/etc/more/smb.conf; cp -p $f $f.kept; {change}")
             done = pair.run("alpha", "hapair", "apply", *pair.via)
             self.assertIn(refusal, " ".join((done.stdout + done.stderr).split()))
