@@ -5,7 +5,6 @@ usage: apply_test.py BUILD_FOLDER [TEST...]"""
 import itertools
 import json
 import signal
-import shlex
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -285,13 +284,12 @@ class Interruptions(Servers):
         self.pair.run("alpha", "cp", "/run/password", PASSWORD_FILE)
         words = [word.replace(f'password="{PASSWORD}"', f'password_file="{PASSWORD_FILE}"')
                  for word in self.init_words("alpha")]
-        self.assertEqual(self.pair.run("alpha", "hapair", *words, "--link", "10.88.0.1=10.88.0.2").returncode, 0)
+        words += ["--link", "10.88.0.1=10.88.0.2"]
+        self.assertIn(f"chmod o-r {PASSWORD_FILE}", self.pair.run("alpha", "hapair", *words).stderr)
+        self.pair.run("alpha", "chmod", "o-r", PASSWORD_FILE)
+        self.assertEqual(self.pair.run("alpha", "hapair", *words).returncode, 0)
         self.assertGreater(self.interrupt_everywhere("alpha", "apply"), 5)
         self.assertEqual(self.pair.run("beta", "cat", PASSWORD_FILE).stdout, PASSWORD)
-        advice, = (each["next_step"] for each in self.pair.ask("alpha", "health")["findings"]
-                   if each["check"] == "security")
-        self.assertEqual(shlex.split(advice), ["run:", "chmod", "o-r", PASSWORD_FILE])
-        self.pair.run("alpha", "chmod", "o-r", PASSWORD_FILE)
         self.assert_applied("alpha")
 
     def test_a_change_of_all_link_addresses(self):
@@ -338,6 +336,7 @@ class Replacement(Servers):
             self.replace(node, bmc)
             self.assertIn("hapair join", self.hapair(survivor, "apply", status=1).stderr)
             self.assertIn(f"BMC is {bmc}", self.hapair(survivor, "join").stdout)
+            self.pair.shell(survivor, "hapair fence accept")
             self.assert_applied(node)
             wait_until(lambda: self.pools("alpha") == {"pool-a": ("alpha", "serving")}, "the pool is at home")
         self.assertEqual(self.pair.shell("alpha", "cat /var/lib/pool-a/file"), "data\n")
@@ -348,6 +347,7 @@ class Replacement(Servers):
             self.replace("beta", f"10.0.1.{limit}")
             interrupted = self.interrupt_at(limit, "alpha", "join")
             self.hapair("alpha", "join")
+            self.pair.shell("alpha", "hapair fence accept")
             self.assert_applied("beta")
             if not interrupted:
                 break
@@ -376,6 +376,7 @@ class Replacement(Servers):
         wait_until(lambda: self.pools("beta") == {"pool-a": ("beta", "serving")}, "beta serves again", self.details)
         self.pair.replace("alpha", cables, "10.0.0.21")
         self.hapair("beta", "join")
+        self.pair.shell("beta", "hapair fence accept")
         self.assert_applied("alpha")
 
     def test_a_server_that_is_not_proven_down_is_not_replaced(self):
@@ -390,6 +391,7 @@ class Replacement(Servers):
             lambda: self.pair.run("alpha", "hapair", "confirm-down", "beta", "--force", "--wait").returncode == 0,
             "it is confirmed")
         self.hapair("alpha", "join")
+        self.pair.shell("alpha", "hapair fence accept")
         self.assert_applied("beta")
 
 
