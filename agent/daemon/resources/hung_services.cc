@@ -10,6 +10,8 @@ namespace {
 
 // With the monitor's interval, two timeouts and a fence, this stays below the 120 s that open-iscsi waits.
 constexpr Duration kStopAfterHang = std::chrono::seconds(25);
+// A monitor may wait for something that the kernel does not show, such as a name server.
+constexpr Duration kShortestSecondMonitor = std::chrono::seconds(20);
 
 }  // namespace
 
@@ -18,7 +20,7 @@ void HungServices::on_begun(const RunResource& action) {
   if (action.action != ResourceAction::monitor || action.timeout <= resource.monitor_timeout ||
       resource.kind != ResourceKind::ocf || resource.provider == "hapair")
     return;
-  Watch& watch = watches_[action.resource] = {this, action.resource, read_node_activity(), nullptr};
+  Watch& watch = watches_[action.resource] = {this, action.resource, clock_.now(), read_node_activity(), nullptr};
   watch.timer = call_at(
       loop_, clock_.now() + resource.monitor_timeout,
       [](sd_event_source*, std::uint64_t, void* context) {
@@ -34,6 +36,7 @@ void HungServices::look_again(Watch& watch) {
   const NodeActivity before = std::exchange(watch.activity, read_node_activity());
   if (may_be_slow(before, watch.activity, period)) return call_again_at(watch.timer, clock_.now() + period);
   hung_.insert(watch.id);
+  if (clock_.now() < watch.begun + kShortestSecondMonitor) return call_again_at(watch.timer, clock_.now() + period);
   end_monitor_(watch.id);
 }
 

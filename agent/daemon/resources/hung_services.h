@@ -31,6 +31,7 @@ class HungServices {
   struct Watch {
     HungServices* owner = nullptr;
     ResourceId id;
+    Instant begun;
     NodeActivity activity;
     EventSource timer;
   };
