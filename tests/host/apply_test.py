@@ -5,6 +5,7 @@ usage: apply_test.py BUILD_FOLDER [TEST...]"""
 import itertools
 import json
 import signal
+import shlex
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -285,9 +286,11 @@ class Interruptions(Servers):
         words = [word.replace(f'password="{PASSWORD}"', f'password_file="{PASSWORD_FILE}"')
                  for word in self.init_words("alpha")]
         words += ["--link", "10.88.0.1=10.88.0.2"]
-        self.assertIn(f"chmod o-r {PASSWORD_FILE}", self.pair.run("alpha", "hapair", *words).stderr)
+        refused = self.pair.run("alpha", "hapair", *words)
+        self.assertEqual(refused.returncode, 78, refused.stdout)
+        advice, = {line.partition("run: ")[2] for line in refused.stdout.splitlines() if "chmod" in line}
+        self.assertEqual(shlex.split(advice), ["chmod", "o-r", PASSWORD_FILE], refused.stdout)
         self.pair.run("alpha", "chmod", "o-r", PASSWORD_FILE)
-        self.assertEqual(self.pair.run("alpha", "hapair", *words).returncode, 0)
         self.assertGreater(self.interrupt_everywhere("alpha", "apply"), 5)
         self.assertEqual(self.pair.run("beta", "cat", PASSWORD_FILE).stdout, PASSWORD)
         self.assert_applied("alpha")
