@@ -13,7 +13,6 @@
 #include <cerrno>
 #include <cstring>
 #include <span>
-#include <tuple>
 #include <utility>
 
 #include "ccm/base/say.h"
@@ -125,14 +124,14 @@ void ClientRegistry::read_packet(Connection& connection) {
   if (!permitted(connection)) return refuse(connection, ClientRefusal::not_permitted);
   if (packet.protocol != kClientProtocol) return refuse_version(connection, packet);
   const bool registered = connection.slot >= 0;
-  const bool shown = registered && std::cmp_less(connection.slot, kMaxClients);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::hello) && !registered)
     return hello(connection, packet);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::phase) && registered)
     return set_phase(connection, packet);
-  if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && shown)
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::ports) && registered)
     return request_ports(connection, packet, received);
-  if (packet.message == static_cast<std::uint32_t>(ClientMessage::watch) && shown) return begin_watching(connection);
+  if (packet.message == static_cast<std::uint32_t>(ClientMessage::watch) && registered)
+    return begin_watching(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::reload_keys) && registered && reload_keys_)
     return reload_keys(connection);
   if (packet.message == static_cast<std::uint32_t>(ClientMessage::goodbye) && registered) {
@@ -168,32 +167,6 @@ void ClientRegistry::reload_keys(Connection& connection) {
   if (!send_packet(connection.socket.get(), reply, {})) close(connection, ClientState::gone);
 }
 
-int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& refusal) {
-  const auto has_name = [&name](const Slot& slot) { return name_in(slot.name) == name_in(name); };
-  const auto is_registered = [](const Slot& slot) { return slot.state == ClientState::registered; };
-  const auto is_daemons = [](const Slot& slot) { return is_daemon_client(name_in(slot.name)); };
-  if (std::ranges::any_of(slots_, [&](const Slot& slot) { return is_registered(slot) && has_name(slot); })) {
-    refusal = ClientRefusal::name_taken;
-    return -1;
-  }
-  const auto shown = std::span(slots_).first<kMaxClients>();
-  const auto consumers =
-      std::ranges::count_if(shown, [&](const Slot& slot) { return is_registered(slot) && !is_daemons(slot); });
-  if (is_daemon_client(name_in(name)) || std::cmp_less(consumers, kMaxConsumers)) {
-    // Reuse the slot of a client that left cleanly first: the partner may not yet have seen that another one died.
-    const auto rank = [&](const Slot& slot) {
-      return std::tuple(is_registered(slot), !has_name(slot), is_daemons(slot), slot.state != ClientState::none,
-                        slot.state == ClientState::gone);
-    };
-    return static_cast<int>(std::ranges::min_element(shown, {}, rank) - shown.begin());
-  }
-  const auto* const command = std::ranges::find(kCommandClients, name_in(name));
-  if (command != kCommandClients.end())
-    return static_cast<int>(std::ssize(shown) + (command - kCommandClients.begin()));
-  refusal = ClientRefusal::no_slot;
-  return -1;
-}
-
 void ClientRegistry::hello(Connection& connection, const ClientPacket& packet) {
   const std::string_view name = name_in(packet.name);
   const bool printable = std::ranges::all_of(name, [](char c) { return c > ' ' && c < 127; });
@@ -215,6 +188,7 @@ void ClientRegistry::hello(Connection& connection, const ClientPacket& packet) {
   slot.pace_us = packet.pace_us;
   slot.beat = slot.completed = 0;
   slot.outstanding = slot.stall_limit_ms = 0;
+  slot.pinned = false;
   random_->fill(std::as_writable_bytes(std::span(&slot.life, 1)));
   slot.block = std::move(*block);
   slot.event = std::move(event);
@@ -246,7 +220,7 @@ void ClientRegistry::set_phase(Connection& connection, const ClientPacket& packe
 }
 
 void ClientRegistry::begin_watching(Connection& connection) {
-  const auto fds = board_.add_watcher(static_cast<std::size_t>(connection.slot));
+  const auto fds = board_.add_watcher(number_of(connection));
   if (!fds) return refuse(connection, ClientRefusal::no_memory);
   if (!send_packet(connection.socket.get(), answer(ClientMessage::watching), *fds))
     close(connection, ClientState::gone);
@@ -269,6 +243,7 @@ void ClientRegistry::request_ports(Connection& connection, const ClientPacket& p
   for (std::size_t port = 0, next = 0; port < files.size(); ++port) {
     if ((packet.port >> port & 1U) != 0) files.at(port) = received.fds.at(next++).get();
   }
+  if (!pin(connection)) return refuse(connection, ClientRefusal::no_slot);
   const Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
   PortLimits limits;
   // An older library would send the token in the clear, so its ports go through ccmd.
@@ -329,13 +304,12 @@ void ClientRegistry::expel(std::uint8_t slot, std::uint64_t life) {
 
 void ClientRegistry::close(Connection& connection, ClientState end) {
   if (connection.slot >= 0) {
-    if (std::cmp_less(connection.slot, kMaxClients)) {
-      ports_->ended(static_cast<std::uint8_t>(connection.slot));
-      board_.remove_watcher(static_cast<std::size_t>(connection.slot));
-    }
+    if (std::cmp_less(connection.slot, kMaxClients)) ports_->ended(static_cast<std::uint8_t>(connection.slot));
+    board_.remove_watcher(number_of(connection));
     Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
     slot.state = end;
-    take_fed_until(slot);  // the client may have cleared its deadline since the last heartbeat
+    // The client may have cleared its deadline since the last heartbeat.
+    if (std::cmp_less(connection.slot, kMaxClients)) take_fed_until(slot);
     // Keep hapaird's final answer to the partner's poison order, and withdraw any order that hapaird gave.
     if (name_in(slot.name) == kAgentClientName && !slot.block.bytes().empty()) {
       const AgentPoisonState last = words_of(*reinterpret_cast<ClientBlock*>(slot.block.bytes().data()));
@@ -382,7 +356,21 @@ void ClientRegistry::take_fed_until(Slot& slot) {
 }
 
 void ClientRegistry::take_fed_until() {
-  for (Slot& slot : slots_) take_fed_until(slot);
+  for (Connection& connection : connections_) pin_if_needed(connection);
+  for (Slot& slot : std::span(slots_).first<kMaxClients>()) take_fed_until(slot);
+}
+
+// A client cannot be refused a report or a deadline, because it only writes them to its block.
+void ClientRegistry::pin_if_needed(Connection& connection) {
+  if (connection.slot < 0) return;
+  const Slot& slot = slots_[static_cast<std::size_t>(connection.slot)];
+  auto& block = *reinterpret_cast<ClientBlock*>(slot.block.bytes().data());
+  const bool needed = std::atomic_ref<std::uint32_t>(block.stall_limit_ms).load(std::memory_order_relaxed) != 0 ||
+                      std::atomic_ref<std::int64_t>(block.fed_until_ns).load(std::memory_order_relaxed) != kSaysNothing;
+  if (!needed || pin(connection)) return;
+  say(4, "ccmd: disconnected consumer " + std::string(name_in(slot.name)) + ": " +
+             std::string(text_of(ClientRefusal::no_slot)));
+  refuse(connection, ClientRefusal::no_slot);
 }
 
 void ClientRegistry::copy_to(StatusPageLayout& page) {

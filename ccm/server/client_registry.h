@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "ccm/base/descriptor_packet.h"
@@ -152,6 +153,9 @@ class ClientRegistry final : public PortClients {
     Instant woken_at;
     std::uint64_t woken_for = 0;  // the newest observation at the last wakeup
     bool fed_until_refused = false;
+    bool pinned = false;  // it needs its place on the status page
+
+    [[nodiscard]] bool used() const { return state == ClientState::registered; }
   };
 
   void accept_one();
@@ -168,6 +172,14 @@ class ClientRegistry final : public PortClients {
   void refuse(Connection& connection, ClientRefusal refusal);
   void take_fed_until(Slot& slot);
   int slot_for(const std::array<char, 24>& name, ClientRefusal& refusal);
+  // -1 if the status page has no room for that client.
+  [[nodiscard]] int free_listed_slot(std::string_view name) const;
+  // Gives the client a lasting slot on the status page. False if all are pinned.
+  bool pin(Connection& connection);
+  void pin_if_needed(Connection& connection);
+  [[nodiscard]] std::size_t number_of(const Connection& connection) const {
+    return static_cast<std::size_t>(&connection - connections_.data());
+  }
 
   Incarnation incarnation_;
   Random* random_;
@@ -180,7 +192,7 @@ class ClientRegistry final : public PortClients {
   Fd ring_read_only_;
   Mapping ring_memory_;
   std::optional<ObservationWriter> writer_;
-  std::array<Connection, 2 * kAllSlots> connections_;
+  std::array<Connection, kMaxConnections> connections_;
   std::array<Slot, kAllSlots> slots_;
   PairBoard board_;
   AgentStatusLayout agent_{};

@@ -31,8 +31,8 @@ std::expected<void, std::string> PairBoard::open() {
   return {};
 }
 
-std::expected<std::array<int, 2>, std::string> PairBoard::add_watcher(std::size_t slot) {
-  Fd& event = watchers_.at(slot);
+std::expected<std::array<int, 2>, std::string> PairBoard::add_watcher(std::size_t connection) {
+  Fd& event = watchers_.at(connection);
   if (!event.valid()) event = Fd(::eventfd(1, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!event.valid()) return std::unexpected(errno_text("eventfd"));
   publish();

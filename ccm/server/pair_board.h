@@ -10,6 +10,7 @@
 
 #include "ccm/base/fd.h"
 #include "ccm/base/time.h"
+#include "ccm/server/client_slots.h"
 #include "ccm/wire/observation.h"
 #include "ccm/wire/pair_view.h"
 
@@ -19,8 +20,8 @@ class PairBoard {
  public:
   std::expected<void, std::string> open();
   // Returns descriptors for the view and the client's eventfd, which remain the board's.
-  std::expected<std::array<int, 2>, std::string> add_watcher(std::size_t slot);
-  void remove_watcher(std::size_t slot) { watchers_.at(slot).reset(); }
+  std::expected<std::array<int, 2>, std::string> add_watcher(std::size_t connection);
+  void remove_watcher(std::size_t connection) { watchers_.at(connection).reset(); }
 
   // The rest is real-time.
   void take_partner_page(Instant now, std::span<const std::byte> authenticated);
@@ -32,7 +33,7 @@ class PairBoard {
 
   Fd read_only_;
   Mapping memory_;
-  std::array<Fd, kMaxClients> watchers_;
+  std::array<Fd, kMaxConnections> watchers_;
   PairViewLayout view_;
   PairViewLayout published_;
   std::uint64_t partner_incarnation_ = 0;

@@ -121,7 +121,7 @@ std::string_view text_of(ClientRefusal refusal) {
     case ClientRefusal::version:
       return "different protocol version; restart the client after an upgrade";
     case ClientRefusal::no_slot:
-      return "ccmd already has as many consumers as it allows";
+      return "ccmd allows 32 consumers, and six of them may use ports, progress reports or the watchdog";
     case ClientRefusal::name_taken:
       return "a client with this name is already registered";
     case ClientRefusal::not_permitted:

@@ -166,7 +166,7 @@ TEST_F(CcmClient, OneThatSaysGoodbyeHasLeft) {
 
 TEST_F(CcmClient, MoreThanTheSlotsAreRefused) {
   std::vector<Client> clients;
-  for (std::size_t i = 0; i < 6; ++i) {
+  for (std::size_t i = 0; i < 32; ++i) {
     auto client = connect("client-" + std::to_string(i));
     ASSERT_TRUE(client) << i << ": " << client.error().text;
     clients.push_back(std::move(*client));
@@ -182,6 +182,23 @@ TEST_F(CcmClient, MoreThanTheSlotsAreRefused) {
   EXPECT_TRUE(state_becomes("hapaird", ClientState::registered));
   clients.front().leave();
   EXPECT_TRUE(eventually([&] { return connect("one-more").has_value(); }));
+}
+
+TEST_F(CcmClient, SixOfManyMayReportProgress) {
+  std::vector<Client> clients;
+  for (std::size_t i = 0; i < 32; ++i) clients.push_back(connect("client-" + std::to_string(i)).value());
+  const Progress report{.completed = 1, .outstanding = 0, .stall_limit = std::chrono::seconds(5)};
+  for (std::size_t i = 20; i < 26; ++i) {
+    clients[i].progress(report);
+    EXPECT_TRUE(state_becomes("client-" + std::to_string(i), ClientState::registered));
+  }
+  clients[0].progress(report);
+  EXPECT_TRUE(eventually([&] { return !clients[0].alive(); })) << "its report would reach nobody";
+  EXPECT_TRUE(std::ranges::all_of(std::span(clients).subspan(1), [](Client& client) { return client.alive(); }));
+  clients[20].leave();
+  ASSERT_TRUE(state_becomes("client-20", ClientState::left));
+  clients[1].progress(report);
+  EXPECT_TRUE(state_becomes("client-1", ClientState::registered));
 }
 
 TEST_F(CcmClient, GarbageIsRefusedAndTheOthersStay) {
