@@ -12,7 +12,7 @@ FAILURES = {
     "layers": {"zfs": "layers replace resume"},
 }
 DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pause freeze", "moves": "move reboot",
-        "stale": "stale resync", "splits": "split split-brain new-pool adoption"}
+        "stale": "stale resync only-copy", "splits": "split split-brain new-pool adoption"}
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-scans held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme", "volumes": "volumes"}

@@ -47,8 +47,16 @@ void ReplicatedDisk::turn() {
     const bool can_record = copies_.at(node).primary && world_.in_touch() && world_.rail_works();
     int& turns = turns_to_record_.at(node);
     turns = copies_.at(1 - node).disk != Disk::diskless && current(1 - node) ? 0 : turns + (can_record ? 1 : 0);
+    follow_peer_disk(node);
+    check_only_copy(node);
     if (runs(node) && copies_.at(node).primary && world_.has_all(node, pool_) && !blocks_io(node)) write(node);
   }
+}
+
+void ReplicatedDisk::follow_peer_disk(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (connected()) copy.peer_was_current = current(1 - node);
+  if (copy.peer_outdated && current(node)) copy.peer_was_current = false;
 }
 
 void ReplicatedDisk::connect() {
@@ -123,6 +131,22 @@ void ReplicatedDisk::check_accept(NodeIndex node) {
                                world_.plan(pool_).name.view(), world_.name(node), world_.describe()));
 }
 
+void ReplicatedDisk::check_only_copy(NodeIndex node) {
+  const Copy& copy = copies_.at(node);
+  const Copy& peer = copies_.at(1 - node);
+  bool& provable = provable_.at(node);
+  provable = (provable || in_sync()) && world_.engine(1 - node) != nullptr && copy.disk >= Disk::consistent &&
+             !(peer.peer_outdated && current(1 - node));
+  const bool due = provable && copy.up && copy.disk == Disk::consistent && peer.disk < Disk::consistent &&
+                   world_.in_touch() && world_.rail_works() && world_.engine(node) != nullptr &&
+                   !world_.engine(node)->pool_report(pool_).copy_eligible;
+  turns_to_prove_.at(node) = due ? turns_to_prove_.at(node) + 1 : 0;
+  if (turns_to_prove_.at(node) < kTurnsToRecord || !world_.violations().empty()) return;
+  world_.violation(fmt::format("{} knows that the copy of {} on {} has every write, but it may not be served\n{}",
+                               world_.name(1 - node), world_.plan(pool_).name.view(), world_.name(node),
+                               world_.describe()));
+}
+
 void ReplicatedDisk::write(NodeIndex node) {
   Copy& copy = copies_.at(node);
   Copy& peer = copies_.at(1 - node);
@@ -136,6 +160,7 @@ void ReplicatedDisk::write(NodeIndex node) {
 
 void ReplicatedDisk::bring_up(NodeIndex node) {
   Copy& copy = copies_.at(node);
+  copy.peer_was_current = provable_.at(1 - node) = false;
   if (std::exchange(copy.up, true)) return;
   if (copy.disk == Disk::consistent && copy.peer_outdated) copy.disk = Disk::up_to_date;
 }
@@ -159,6 +184,7 @@ void ReplicatedDisk::on_power_off(NodeIndex node) {
           .diverged = copy.diverged,
           .crashed = copy.crashed || copy.primary,
           .data = copy.data,
+          .failed_as = copy.failed_as,
           .heard_at = {}};
 }
 
@@ -223,7 +249,18 @@ void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
 
 void ReplicatedDisk::fail_disk(NodeIndex node) {
   if (!in_sync() && !(sole(1 - node) && copies_.at(node).up && !current(node))) return;
-  copies_.at(node).disk = Disk::diskless;
+  lose_disk(node);
+}
+
+void ReplicatedDisk::lose_disk(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (copy.disk != Disk::diskless) copy.failed_as = std::min(copy.disk, Disk::consistent);
+  copy.disk = Disk::diskless;
+}
+
+void ReplicatedDisk::return_disk(NodeIndex node) {
+  Copy& copy = copies_.at(node);
+  if (copy.disk == Disk::diskless && copy.session == 0) copy.disk = copy.failed_as;
 }
 
 void ReplicatedDisk::replace_disk(NodeIndex node) {
@@ -238,6 +275,7 @@ void ReplicatedDisk::accept(NodeIndex node) {
   if (!copy.up || copy.session != 0 || copy.disk == Disk::diskless) return;
   copy.disk = Disk::up_to_date;
   copy.peer_outdated = true;
+  copy.peer_was_current = false;
   copies_.at(1 - node).diverged = copies_.at(1 - node).data > copy.data;
   acknowledged_ = copy.data;
 }
@@ -287,7 +325,8 @@ agent::CopySeen ReplicatedDisk::seen(NodeIndex node) const {
           .connections = copy.connections,
           .hold = copy.hold,
           .in_use = copy.primary,
-          .partner_uses = copy.session != 0 && copy.peer_primary};
+          .partner_uses = copy.session != 0 && copy.peer_primary,
+          .partner_complete = copy.peer_was_current && copy.disk < Disk::consistent};
 }
 
 }  // namespace hapair::world

@@ -30,6 +30,10 @@ class ReplicatedDisk {
 
   void set_link(bool up) { link_up_ = up; }
   void set_resync_time(Duration time) { resync_time_ = time; }
+  // The disk fails even if it has the only copy.
+  void lose_disk(NodeIndex node);
+  // A failed disk works again, with the metadata from before its failure.
+  void return_disk(NodeIndex node);
   // Ignored unless the other copy has every write, because no software survives the loss of the only one.
   void fail_disk(NodeIndex node);
   void replace_disk(NodeIndex node);
@@ -59,10 +63,12 @@ class ReplicatedDisk {
     bool diverged = false;
     bool crashed = false;    // as primary, and has not connected since
     std::uint64_t data = 0;  // the number of the last write
+    Disk failed_as = Disk::inconsistent;
 
     bool up = false;
     bool primary = false;
-    bool peer_primary = false;  // as last heard
+    bool peer_primary = false;      // as last heard
+    bool peer_was_current = false;  // as last shown to this hapaird
     bool frozen = false;
     bool promotion_refused = false;
     std::uint64_t session = 0;  // 0: not connected
@@ -81,13 +87,18 @@ class ReplicatedDisk {
   void disconnect(NodeIndex node);
   void resync();
   void write(NodeIndex node);
+  void follow_peer_disk(NodeIndex node);
   void check_accept(NodeIndex node);
+  void check_only_copy(NodeIndex node);
   void check_data(NodeIndex node, const Copy& source, const char* action);
 
   World& world_;
   agent::PoolIndex pool_;
   std::array<Copy, 2> copies_;
   std::array<int, 2> turns_to_record_{};  // in which that node could record that it has the only copy
+  // Since the copies were last equal, that node has kept its disk, and its partner has kept its hapaird and not served.
+  std::array<bool, 2> provable_{};
+  std::array<int, 2> turns_to_prove_{};
   bool link_up_ = true;
   Duration resync_time_ = std::chrono::seconds(2);
   Instant changed_at_;  // of the connection or the resynchronization

@@ -233,6 +233,8 @@ const std::map<std::string, NodeCommand>& node_commands() {
       {"disks-lost", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, false); }},
       {"disks-back", [](World& w, NodeIndex n) { w.reserved_disks().set_reached(n, true); }},
       {"copy-disk-fails", [](World& w, NodeIndex n) { w.replicated_disks().at(0).fail_disk(n); }},
+      {"only-copy-disk-fails", [](World& w, NodeIndex n) { w.replicated_disks().at(0).lose_disk(n); }},
+      {"copy-disk-returns", [](World& w, NodeIndex n) { w.replicated_disks().at(0).return_disk(n); }},
       {"copy-disk-replaced", [](World& w, NodeIndex n) { w.replicated_disks().at(0).replace_disk(n); }},
       {"accept-copy", [](World& w, NodeIndex n) { w.replicated_disks().at(0).accept(n); }},
       {"discard-copy", [](World& w, NodeIndex n) { w.replicated_disks().at(0).discard(n); }},

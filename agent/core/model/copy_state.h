@@ -31,6 +31,7 @@ struct PublishedCopy {
   bool linked = false;  // the replication link is up
   CopyRequest request = CopyRequest::none;
   bool outdated = false;  // it was outdated in answer to the partner's current request
+  bool vouches = false;   // it is unusable, and the reader's copy has every acknowledged write; since 0.6.0
   bool operator==(const PublishedCopy&) const = default;
 };
 

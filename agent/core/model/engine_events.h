@@ -265,6 +265,7 @@ struct CopySeen {
   WitnessRecord witness_earlier{};  // the same
   bool in_use = false;              // this node may write to it
   bool partner_uses = false;        // the link shows that the partner may write to its own
+  bool partner_complete = false;    // this copy is unusable, and the partner's is known to have every write
   bool operator==(const CopySeen&) const = default;
 };
 struct CopyOutdated {  // answers OutdateCopy

@@ -234,7 +234,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.lease = read_lease(more);
   view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
   if ((more.flags & StatusExtensionLayout::kUnconfirmedDevice) != 0) view.faults |= NodeFaults::kUnconfirmedDevice;
-  view.tests_devices = more.version >= 2;
+  view.tests_devices = view.reads_vouching = more.version >= 2;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
@@ -244,6 +244,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
     const PoolExtensionLayout& pool = more.pools[i];
     if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
     entry->full_digests = {pool.settings_digest, pool.usage_digest};
+    entry->copy.vouches = (more.vouches >> i & 1U) != 0;
     entry->ballot_epoch = Epoch(pool.ballot_epoch);
     if ((more.flags & StatusExtensionLayout::kStorageRecords) != 0)
       entry->storage = {pool.storage_revision, pool.storage_digest, pool.storage_identity, pool.storage_filter};
@@ -317,6 +318,7 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   if (view.lease.wants_acknowledgment) layout.flags |= Layout::kWantsAcknowledgment;
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
+    if (pool.copy.vouches) layout.vouches |= static_cast<std::uint16_t>(1U << i);
     layout.pools.at(i) = {pool.full_digests.settings, pool.full_digests.usage, pool.ballot_epoch.value(),
                           pool.storage.revision,      pool.storage.digest,     pool.storage.identity,
                           pool.storage.filter};

@@ -112,8 +112,9 @@ struct PartnerView {
   bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
   bool replicates = false;  // it has replicated pools, and can read PublishedCopy
   PublishedLease lease{};
-  bool storage_saved = false;  // it is not writing its storage records
-  bool tests_devices = false;  // its release has the drills for watchdogs and power devices
+  bool storage_saved = false;   // it is not writing its storage records
+  bool tests_devices = false;   // its release has the drills for watchdogs and power devices
+  bool reads_vouching = false;  // its release knows PublishedCopy::vouches
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };

@@ -37,7 +37,8 @@ struct StatusExtensionLayout {
   std::uint16_t version;  // 0: there is no extension
   std::uint16_t flags;
   std::uint32_t lease_fed_ms;  // LeaseTerms::fed
-  std::array<std::uint8_t, 248> zero;
+  std::uint16_t vouches;       // PublishedCopy::vouches, a bit for each entry; since version 2
+  std::array<std::uint8_t, 246> zero;
   std::array<PoolExtensionLayout, ccm::kMaxPools> pools;  // in the order of the block's entries
 };
 static_assert(sizeof(StatusExtensionLayout) == sizeof(ccm::AgentExtensionLayout));

@@ -60,7 +60,9 @@ void Copies::follow_witness(std::uint64_t digest) {
       entry.witness |= digest;
     }
     const PublishedCopy theirs = partners(i);
-    if (!leases_.applies(i) || !store_.wanted().pair.armed || theirs.state == CopyState::sole) {
+    // A disk that is absent cannot be marked as outdated, and may return.
+    const bool given_up = theirs.request == CopyRequest::outdate && entry.own.state == CopyState::absent;
+    if (!leases_.applies(i) || !store_.wanted().pair.armed || theirs.state == CopyState::sole || given_up) {
       note_in_sync(i, std::nullopt);
     } else if (theirs.linked && theirs.state == CopyState::current && entry.own.linked &&
                entry.own.state == CopyState::current) {
@@ -94,11 +96,18 @@ PublishedCopy Copies::partners(PoolIndex pool) const {
   return partner_.responds() && partner_.view() ? partner_.pool(pool)->copy : PublishedCopy{};
 }
 
+bool Copies::vouches(PoolIndex pool) const {
+  const CopyState state = own(pool).state;
+  return own(pool).partner_complete && (state == CopyState::absent || state == CopyState::stale) && !leaving_ &&
+         partner_.view() && partner_.view()->reads_vouching;
+}
+
 // If both copies are `sole`, they have diverged, and an operator must choose.
 bool Copies::eligible(PoolIndex pool) const {
   if (!replicated(pool)) return true;
   if (own(pool).state == CopyState::sole) return partners(pool).state != CopyState::sole;
-  if (own(pool).state == CopyState::unknown) return current_by_witness(pool);
+  if (own(pool).state == CopyState::unknown)
+    return current_by_witness(pool) || (partners(pool).vouches && !own(pool).linked);
   const Agreement agreement = entries_[pool].agreement;
   return own(pool).state == CopyState::current && (own(pool).in_use || leases_.allows_start(pool)) &&
          (agreement == Agreement::confirmed || (agreement == Agreement::not_heard && store_.wanted(pool).held));
@@ -107,6 +116,7 @@ bool Copies::eligible(PoolIndex pool) const {
 // Held writes would block the stop, and end with the partner's copy outdated.
 bool Copies::partner_eligible(PoolIndex pool) const {
   if (!replicated(pool)) return true;
+  if (partners(pool).state == CopyState::unknown) return vouches(pool) && !partners(pool).linked;
   return is_current(partners(pool).state) && own(pool).state != CopyState::sole && !held(pool);
 }
 

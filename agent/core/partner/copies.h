@@ -31,6 +31,8 @@ class Copies {
   // Empty while the partner does not answer.
   [[nodiscard]] PublishedCopy partners(PoolIndex pool) const;
   [[nodiscard]] bool held(PoolIndex pool) const { return own(pool).hold != 0; }
+  // This node can confirm that the partner's copy has every write, which the partner cannot know after a boot.
+  [[nodiscard]] bool vouches(PoolIndex pool) const;
 
   [[nodiscard]] bool eligible(PoolIndex pool) const;
   [[nodiscard]] bool partner_eligible(PoolIndex pool) const;

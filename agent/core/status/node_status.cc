@@ -168,7 +168,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
     published.replicates |= view.copies.replicated(i);
     if (!view.partner.view() || view.partner.view()->replicates) {
       entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
-                    view.outdater.answered(i)};
+                    view.outdater.answered(i), view.copies.vouches(i)};
       // DRBD reports that only a moment after the witness has allowed it.
       if (entry.copy.state == CopyState::current && view.witness.decided(i)) entry.copy.state = CopyState::sole;
       if (entry.copy.request == CopyRequest::none && view.copy_leases.awaits_acknowledgment(i))

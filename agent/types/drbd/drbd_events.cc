@@ -10,18 +10,26 @@
 #include "agent/base/os/spawn.h"
 
 namespace hapair::agent {
+namespace {
+
+std::string value_in(std::string_view line, std::string_view key) {
+  const std::size_t at = line.find(key);
+  if (at == std::string_view::npos) return "";
+  const std::string_view rest = line.substr(at + key.size());
+  return std::string(rest.substr(0, rest.find(' ')));
+}
+
+}  // namespace
 
 DrbdEvent parse_drbd_event(std::string_view line) {
   using Kind = DrbdEvent::Kind;
-  constexpr std::string_view kName = " name:";
-  const std::size_t at = line.find(kName);
-  if (at == std::string_view::npos) return {};
-  const std::string_view rest = line.substr(at + kName.size());
-  DrbdEvent event{.resource = std::string(rest.substr(0, rest.find(' ')))};
+  DrbdEvent event{.resource = value_in(line, " name:"),
+                  .disk = value_in(line, " disk:"),
+                  .peer_disk = value_in(line, " peer-disk:")};
   const bool call = line.starts_with("call helper ");
-  if (rest.contains(" connection:Connected")) event.kind = Kind::connected;
-  if (rest.contains(" helper:fence-peer")) event.kind = call ? Kind::handler_called : Kind::handler_ended;
-  if (rest.contains(" helper:split-brain") && call) event.kind = Kind::split_brain;
+  if (line.contains(" connection:Connected")) event.kind = Kind::connected;
+  if (line.contains(" helper:fence-peer")) event.kind = call ? Kind::handler_called : Kind::handler_ended;
+  if (line.contains(" helper:split-brain") && call) event.kind = Kind::split_brain;
   return event;
 }
 

@@ -18,6 +18,8 @@ struct DrbdEvent {
   enum class Kind : std::uint8_t { other, connected, handler_called, handler_ended, split_brain };
   Kind kind = Kind::other;
   std::string resource{};
+  std::string disk{};  // the new state of this node's disk, such as "UpToDate"; empty: the event has none
+  std::string peer_disk{};
 };
 DrbdEvent parse_drbd_event(std::string_view line);
 

@@ -68,6 +68,12 @@ void DrbdResource::on_event(const DrbdEvent& event) {
   if (event.kind == Kind::handler_called) calls_.on_called();
   if (event.kind == Kind::handler_ended) calls_.on_ended();
   if (event.kind == Kind::split_brain) split_brain_ = true;
+  partner_disk_.on_event(event);
+}
+
+void DrbdResource::on_events_missed() {
+  ++connections_;
+  partner_disk_.on_events_missed();
 }
 
 void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState partner, bool hands_off) {
@@ -93,7 +99,8 @@ void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState pa
                       agreed_earlier_.has_value(),
                       agreed_earlier_.value_or(WitnessRecord{}),
                       state_.primary,
-                      state_.peer_primary};
+                      state_.peer_primary,
+                      partner_disk_.has_only_copy() && !accepting};
   if (std::exchange(reported_, seen) != seen) step_(seen);
   // A disk that hangs blocks the command, but not the change of state. After a boot, no copy is current anyway.
   if (outdating_ && !state_.linked && state_.disk == "Outdated") end_outdating("");

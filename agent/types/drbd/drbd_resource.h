@@ -14,6 +14,7 @@
 #include "agent/types/drbd/drbd_state.h"
 #include "agent/types/drbd/handler_calls.h"
 #include "agent/types/drbd/link_upkeep.h"
+#include "agent/types/drbd/partner_disk.h"
 
 namespace hapair::agent {
 
@@ -30,7 +31,7 @@ class DrbdResource {
   DrbdResource(ProcessRunner& runner, PoolIndex pool, DrbdConfig config, Step step);
 
   void on_event(const DrbdEvent& event);
-  void on_events_missed() { ++connections_; }
+  void on_events_missed();
   // Call after the events that came before `proc_drbd` was read. With `hands_off`, the link is left as it is.
   void refresh(Instant now, std::string_view proc_drbd, CopyState partner, bool hands_off);
 
@@ -67,6 +68,7 @@ class DrbdResource {
   std::string agreement_file_ = std::string(kDrbdFolder) + "/agreed+" + config_.resource;
   std::optional<WitnessRecord> agreed_earlier_;
   LinkUpkeep upkeep_;
+  PartnerDisk partner_disk_;
   std::uint64_t connections_ = 0;
   std::optional<CopySeen> reported_;
   bool split_brain_ = false;

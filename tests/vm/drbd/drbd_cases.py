@@ -11,7 +11,7 @@ POOLS = (Pool("files", "alpha", "nfs", "drbd", "10.9.1.101"), Pool("luns", "beta
 DISK_BYTES = {"files": 320 << 20, "luns": 48 << 20}
 SLOW_RESTART = "/run/systemd/system/hapaird.service.d"
 FAULTS = ("hung-disk", "mains", "disk", "hang", "move", "pause", "freeze", "power-off", "reboot", "stale", "split",
-          "resync")
+          "resync", "only-copy")
 # These run once, after the clients have ended.
 PROCEDURES = ("split-brain", "new-pool", "adoption")
 
@@ -216,6 +216,18 @@ class DrbdCases:
         self.pair.wait_writes()
         victim.qmp("block_set_io_throttle", device=pool.name, bps=0, **limits)
         self.expect_no_fence()
+
+    def only_copy(self, victim):
+        """Its partner loses its disk of one pool. Before the owner can record that, it loses power."""
+        survivor, pool = self.partner_of(victim), self.pool_of(victim)
+        victim.must("systemctl kill --kill-whom=main --signal=STOP hapaird", LONG_S)
+        survivor.must(f"drbdsetup detach --force {survivor.replication(pool)['device']}", LONG_S)
+        victim.fault("power-off")
+        self.wait_copy(survivor, pool, "absent")
+        self.boot(victim)
+        self.pair.wait_served(victim, [pool])
+        self.pair.wait_writes()
+        survivor.must(f"drbdadm attach {pool.name}", LONG_S)
 
     def disk(self, victim):
         """Its disks fail, and its partner then loses power. It comes back as a new server, with blank disks and no

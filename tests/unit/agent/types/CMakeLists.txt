@@ -1,5 +1,5 @@
 hapair_test(test_agent_types
-  SOURCES access_change_test.cc served_storage_test.cc drbd/agreement_test.cc
+  SOURCES access_change_test.cc served_storage_test.cc drbd/agreement_test.cc drbd/partner_disk_test.cc
           access_lists_test.cc address/service_links_test.cc block/backing_disks_test.cc
           block/target_settings_test.cc drbd/drbd_test.cc files/saved_answers_test.cc
           files/child_test.cc files/hang_watch_test.cc smb/caching_test.cc
