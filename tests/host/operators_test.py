@@ -7,12 +7,13 @@ import os
 import random
 import subprocess
 import sys
+import time
 import unittest
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import apply_test
-from fresh_servers import NUMBERS, wait_until
+from fresh_servers import NUMBERS, SOURCE, wait_until
 from smb_pair import FILE, SmbPair, Writer
 
 KILLED = (-9, 137)
@@ -42,24 +43,54 @@ class Commands(Office):
         listed = self.pair.ask(node, "share", "list", "office")["shares"]
         return {each["value"] for each in listed if each["key"] == "share"}
 
+    def start_dashboards(self):
+        config = json.loads(self.pair.shell("alpha", f"grep -v '^ *//' {FILE}")) | {"dashboard": {"actions": True}}
+        self.pair.shell("alpha", f"cat >{FILE}", json.dumps(config))
+        self.pair.hapair("alpha", "apply", *self.pair.via)
+        for node in NUMBERS:
+            self.pair.shell(node, f"systemd-run {self.pair.build}/agent/dashboard/hapair-dashboard")
+            wait_until(lambda: self.operate(node, action="pool-clear").returncode == 0, "the dashboard answers")
+
+    def operate(self, node, **operation):
+        return self.pair.run(node, "/usr/bin/python3", "-B", SOURCE / "tests/host/dashboard_operator.py",
+                             json.dumps({"pool": "office"} | operation))
+
+    def pin(self, node):
+        return self.pair.ask(node, "status")["pools"][0].get("pinned_to") or None
+
+    def expect_pinned_to_one_of(self, targets):
+        wait_until(lambda: self.pin("alpha") == self.pin("beta"), "the nodes agree on the pin")
+        self.assertIn(self.pin("alpha"), targets)
+        self.pair.wait_served(self.pin("alpha") or "beta", "office")
+
     def run_round(self, draw, commands):
+        """Also moves the pool from each dashboard. Returns the commands' results, and the accepted moves' targets."""
+        def move(node, target, delay_s):
+            time.sleep(delay_s)
+            return target if self.operate(node, action="pool-move", node=target).returncode == 0 else None
+
         def run(node, words, limit_s):
             return self.pair.run(node, "timeout", "--signal=KILL", str(limit_s), "hapair", *words, *self.pair.via)
-        with ThreadPoolExecutor() as pool:
+        with ThreadPoolExecutor(len(commands) + len(NUMBERS)) as pool:
+            moves = [pool.submit(move, node, draw.choice(tuple(NUMBERS)), draw.uniform(0, 6)) for node in NUMBERS]
             runs = [pool.submit(run, draw.choice(tuple(NUMBERS)), words, draw.choice((draw.uniform(0.1, 6), 300, 300)))
                     for words in commands]
-        return [each.result() for each in runs]
+        return [each.result() for each in runs], {each.result() for each in moves} - {None}
 
     def test_the_result_is_that_of_the_successful_commands(self):
-        """Each command of a round names another share, so every order has the same result."""
+        """Each command of a round names another share, so every order leaves the same shares."""
         draw = random.Random(int(os.environ.get("HAPAIR_SEED", 1)))
         pair = self.set_up("share=docs,share=first,share=second")
-        present, successes = self.shares("alpha"), 0
+        self.start_dashboards()
+        present, successes, moves = self.shares("alpha"), 0, 0
         for number in range(self.ROUNDS):
             changes = [("add", f"new{number}{letter}") for letter in "ab"]
             changes += [("remove", name) for name in draw.sample(sorted(present - {"docs"}), len(present) > 1)]
             commands = [("share", verb, "office", f"share={name}") for verb, name in changes]
-            results = self.run_round(draw, commands + [("key", "rotate")] * 2)
+            pinned = self.pin("alpha")
+            results, targets = self.run_round(draw, commands + [("key", "rotate")] * 2)
+            self.expect_pinned_to_one_of(targets or {pinned})
+            moves += len(targets)
             killed = any(done.returncode in KILLED for done in results)
             for done in results:
                 self.assertTrue(done.returncode == 0 or killed, done.stdout + done.stderr)
@@ -75,6 +106,7 @@ class Commands(Office):
             for command in (f"cat {FILE}", "hapair key status"):
                 self.assertEqual(pair.shell("alpha", command), pair.shell("beta", command))
         self.assertGreater(successes, 0)
+        self.assertGreater(moves, 0)
 
     def test_commands_on_both_nodes_take_turns_over_a_slow_shell(self):
         pair = self.set_up()
