@@ -27,9 +27,7 @@ class Survivor final : public Checker {
 
   void on_switched_off(World& world, NodeIndex victim) override {
     switched_off_.at(victim) = switched_off_by_partner_.at(victim) = sent_.at(1 - victim);
-    // With delay_ms, the operator has chosen the gap between the turns.
-    const bool takes_turns = world.options().bmc && world.options().fence_delays == std::array<Duration, 2>{};
-    if (takes_turns && switched_off_by_partner_[0] && switched_off_by_partner_[1] && !world.powered(1 - victim))
+    if (world.options().bmc && switched_off_by_partner_[0] && switched_off_by_partner_[1] && !world.powered(1 - victim))
       world.violation("the nodes have switched each other off");
   }
 

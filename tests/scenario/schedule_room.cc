@@ -36,6 +36,10 @@ void demand_one_survivor(World& world) {
   world.advance(world.options().room.power_drop + seconds(1));
 }
 
+void expect_one_on(World& world, const char* cause) {
+  if (!world.powered(0) && !world.powered(1)) world.violation(fmt::format("{} has cost both nodes their power", cause));
+}
+
 void plain_split(World& world, NodeIndex /*node*/, int /*percent*/) {
   split(world);
   demand_one_survivor(world);
@@ -70,7 +74,35 @@ void daemon_restarts_in_split(World& world, NodeIndex node, int percent) {
   ccm ? world.start_ccm(node) : world.start_agent(node);
   for (const NodeIndex each : {node, 1 - node}) world.set_fence(each, {FenceBehaviour::confirmed});
   demand_one_survivor(world);
-  if (!world.powered(0) && !world.powered(1)) world.violation("a restart has cost both nodes their power");
+  expect_one_on(world, "a restart");
+}
+
+void operator_takes_over_in_split(World& world, NodeIndex node, int percent) {
+  for (const NodeIndex each : {node, 1 - node}) world.set_fence(each, {FenceBehaviour::failed});
+  split(world);
+  world.advance(milliseconds(700 * percent));
+  for (const NodeIndex each : {node, 1 - node}) world.set_fence(each, {FenceBehaviour::confirmed});
+  for (const NodeIndex each : {node, 1 - node})
+    world.command(each, {.kind = OperatorCommand::Kind::takeover, .by = "root"});
+  demand_one_survivor(world);
+  expect_one_on(world, "a manual takeover");
+}
+
+void second_split_after_a_restart(World& world, NodeIndex node, int percent) {
+  world.set_fence(node, {FenceBehaviour::failed});
+  split(world);
+  world.advance(milliseconds(5000 + 350 * percent));
+  if (!world.powered(node)) return;
+  world.set_link(true);
+  world.set_network(true);
+  world.advance(seconds(1));
+  world.kill_agent(node);
+  world.start_agent(node);
+  world.set_fence(node, {FenceBehaviour::confirmed});
+  world.advance(seconds(1));
+  split(world);
+  demand_one_survivor(world);
+  expect_one_on(world, "a second split");
 }
 
 void split_without_clients(World& world, NodeIndex node, int percent) {
@@ -161,6 +193,8 @@ constexpr NamedStory kStories[] = {{"split", plain_split},
                                    {"maintenance ends in a split", maintenance_ends_in_split},
                                    {"devices return in a split", devices_return_in_split},
                                    {"a daemon restarts in a split", daemon_restarts_in_split},
+                                   {"an operator takes over in a split", operator_takes_over_in_split},
+                                   {"a second split after a restart", second_split_after_a_restart},
                                    {"split without clients", split_without_clients},
                                    {"deaf", deaf},
                                    {"mains lost", mains_lost},
@@ -187,7 +221,6 @@ void add_room(Plan& plan, std::uint64_t seed) {
 
   policy.automatic_takeover = policy.automatic_giveback = policy.hand_over_at_shutdown = policy.queries_power = true;
   options.on_stop_failure = agent::OnStopFailure::fence;
-  options.fence_delays = {};
   const NamedStory& story = kStories[pick(std::size(kStories))];
   if (story.tell == deaf) options.network = true;
   if (story.tell == reboot_beside_an_unserved_pool) options.room.firmware = seconds(10 + pick(140));

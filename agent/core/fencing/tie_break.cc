@@ -19,23 +19,18 @@ Duration split_cycle(const TieBreak& tie) {
   return losers_turn(tie) + loser(tie).acting + kSplitMargin - winner(tie).wait;
 }
 
-// A delay that an operator configured on the tie-break's loser already separates the nodes, so none is added.
-bool starts_at_own_wait(const TieBreak& tie) {
-  return wins(tie) || (tie.delay_configured && tie.own.wait > tie.partner.wait);
-}
-
 }  // namespace
 
 // The tie-break's winner fences first, then the loser. A winner whose own link is down waits until last.
 Duration split_delay(const TieBreak& tie) {
   if (tie.partner.acting.count() == 0) return {};  // the partner has no device that works in a split
-  if (starts_at_own_wait(tie)) return tie.own_link_down ? split_cycle(tie) : Duration{};
+  if (wins(tie)) return tie.own_link_down ? split_cycle(tie) : Duration{};
   return losers_turn(tie) - tie.own.wait;
 }
 
 std::optional<Turns> turns_in(const TieBreak& tie, Instant silence_began) {
   if (tie.partner.acting.count() == 0 || tie.own.acting.count() == 0) return std::nullopt;
-  const Duration skipped = starts_at_own_wait(tie) && tie.own_link_down ? split_cycle(tie) : Duration{};
+  const Duration skipped = wins(tie) && tie.own_link_down ? split_cycle(tie) : Duration{};
   return Turns{.first = silence_began + (wins(tie) ? Duration(tie.own.wait) : losers_turn(tie)) + skipped,
                .length = tie.own.acting,
                .period = split_cycle(tie)};

@@ -14,8 +14,7 @@ struct TieBreak {
   FenceTiming own;
   FenceTiming partner;
   bool name_sorts_first = false;
-  bool delay_configured = false;  // own.wait includes a delay_ms
-  bool own_link_down = false;     // this node may be the isolated one
+  bool own_link_down = false;  // this node may be the isolated one
 };
 
 // Allows for the two nodes noticing a split at different times.

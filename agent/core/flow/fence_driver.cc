@@ -225,6 +225,7 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, Instant began
   history_.record(now, report);
   out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
+  if (!report.by_query && !report.by_partner && !report.by_disks) partner_.pending_power_off().on_fenced();
   if (!report.by_partner) return partner_.prove_down(proof_of(now, report), began);
   // A partner that has obeyed a poison order keeps running, so its answer is no proof for later claims.
   for (const PoolIndex pool : claims) {
@@ -238,6 +239,7 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(fence_.deadline());
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
+  wakeup.if_ahead(partner_.pending_power_off().until());
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (view_.rules.awaits_proof(i)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
     if (view_.write_holds.awaits_proof(i)) wakeup.if_ahead(partner_.down_at());

@@ -65,6 +65,7 @@ struct BootMemory {
   std::optional<Contact> contact;
   std::optional<DownProof> proof;
   std::vector<KeptPool> kept;
+  bool power_off_pending = false;  // see PendingPowerOff
   bool operator==(const BootMemory&) const = default;
 };
 

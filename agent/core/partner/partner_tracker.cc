@@ -46,6 +46,7 @@ std::optional<heartbeat::Assessment> PartnerTracker::assess(Instant now, const h
 
 void PartnerTracker::restore(Instant now, const BootMemory& memory) {
   contact_.restore(now, memory.contact);
+  pending_power_off_.restore(now, memory);
   proof_.restore(memory.proof);
 }
 
@@ -63,6 +64,11 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
   if (silence_.lasts() && !was_silent) {
     const bool watched = before != Verdict::unknown && (view() || !deaf());
     contact_.on_silence(watched ? std::optional(silence_.since()) : std::nullopt, acknowledged_at);
+  }
+  if ((verdict() == Verdict::unreachable || deaf()) && !went_down_ && !proof_.covers_copies()) {
+    pending_power_off_.on_split(silence_.last_heard());
+  } else if (!silence_.lasts() && verdict() != Verdict::unknown) {
+    pending_power_off_.on_split_ended(now, contact_.get());
   }
   if (silence_.own_link_was_down()) contact_.on_own_link_down();
   running_.on_verdict(now, before, verdict());
@@ -110,6 +116,7 @@ void PartnerTracker::note_going_down(Verdict before) {
 }
 
 void PartnerTracker::prove_down(DownProof proof, Instant began) {
+  if (proof.scope == ProofScope::node) pending_power_off_.on_split_ended(proof.at, contact_.get());
   if (proof_.take(std::move(proof), began) && proven_down() && !status_.is_set_aside()) status_.set_aside();
 }
 

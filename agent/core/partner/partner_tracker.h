@@ -13,6 +13,7 @@
 #include "agent/core/model/partner_view.h"
 #include "agent/core/partner/last_contact.h"
 #include "agent/core/partner/partner_status.h"
+#include "agent/core/partner/pending_power_off.h"
 #include "agent/core/partner/running_evidence.h"
 #include "agent/core/partner/shutdown_watch.h"
 #include "agent/core/partner/silence.h"
@@ -50,6 +51,7 @@ class PartnerTracker {
   void forget_status() { status_.forget(); }
   StoredProof& proof() { return proof_; }
   Silence& silence() { return silence_; }
+  PendingPowerOff& pending_power_off() { return pending_power_off_; }
   // Called at every step.
   void update(Instant now);
 
@@ -62,6 +64,7 @@ class PartnerTracker {
   [[nodiscard]] const PartnerPool* pool(PoolIndex index) const { return view() ? &view()->pools[index] : nullptr; }
   [[nodiscard]] const std::optional<heartbeat::Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] const Silence& silence() const { return silence_; }
+  [[nodiscard]] const PendingPowerOff& pending_power_off() const { return pending_power_off_; }
   [[nodiscard]] const RunningEvidence& running() const { return running_; }
   [[nodiscard]] bool runs(Instant now) const { return running_.runs(now, config_.policy.beats_end); }
   [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
@@ -139,6 +142,7 @@ class PartnerTracker {
   Instant boot_seen_at_;  // the first sighting of that boot
   Instant heard_at_;
   Silence silence_;
+  PendingPowerOff pending_power_off_;
   RunningEvidence running_;
   ShutdownWatch shutdown_{config_};
   StoredProof proof_{config_};

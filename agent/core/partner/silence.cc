@@ -1,7 +1,6 @@
 #include "agent/core/partner/silence.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 namespace hapair::agent {
@@ -16,8 +15,6 @@ constexpr Duration kQueueDrain = std::chrono::milliseconds(10);
 void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& boot, bool deaf) {
   const bool was_silent = std::exchange(silent_, is_silent(assessment.verdict) || deaf);
   own_link_was_down_ = assessment.own_link_down || (was_silent && silent_ && own_link_was_down_);
-  const bool was_split = split_;
-  split_ = silent_ && (split_ || deaf || assessment.verdict == heartbeat::Verdict::unreachable);
   if (was_silent && silent_) return;
   const Instant previous = std::exchange(since_, assessment.deaf_since.value_or(assessment.since));
   turns_since_ = since_;
@@ -33,20 +30,8 @@ void Silence::on_verdict(const heartbeat::Assessment& assessment, const BootId& 
     return;
   }
   if (was_silent) ended_ = std::max(ended_, since_ - last_heard_);
-  if (was_split && assessment.verdict != heartbeat::Verdict::unknown) {
-    std::erase_if(ends_, [this](const auto& end) { return end.second <= since_ - last_heard_; });
-    ends_.emplace_back(since_, since_ - last_heard_);
-  }
   if (!boot.known() || boot != boot_) ended_ = {};
-  if (boot != boot_ || assessment.verdict == heartbeat::Verdict::rebooted) ends_.clear();
   if (heartbeat::answers(assessment.verdict)) longest_ = std::max(longest_, std::exchange(ended_, {}));
-}
-
-std::optional<Instant> Silence::split_ended_after(Duration least) const {
-  for (const auto& [end, length] : std::views::reverse(ends_)) {
-    if (length >= least) return end;
-  }
-  return std::nullopt;
 }
 
 void Silence::on_step(Instant now, std::optional<Instant> due) {

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "ccm/base/ids.h"
 #include "heartbeat/verdict.h"
@@ -39,12 +38,10 @@ class Silence {
   [[nodiscard]] Instant caught_up_at() const { return std::max(recovered_at_, queue_drained_at_); }
   // The longest silence that the partner came back from without a reboot.
   [[nodiscard]] Duration longest() const { return longest_; }
-  // When the last split of at least `least` ended, unless the partner has booted since.
-  [[nodiscard]] std::optional<Instant> split_ended_after(Duration least) const;
+  [[nodiscard]] Instant last_heard() const { return last_heard_; }
 
  private:
   bool silent_ = false;
-  bool split_ = false;  // the partner may have been running in this silence
   bool restarted_ = false;
   bool own_link_was_down_ = false;
   Instant since_;
@@ -53,7 +50,6 @@ class Silence {
   BootId boot_;       // the partner's boot ID before the silence
   Duration ended_{};  // the last silence's length; counts only if the boot ID is unchanged
   Duration longest_{};
-  std::vector<std::pair<Instant, Duration>> ends_;  // of splits that were longer than all later ones
   Instant recovered_at_;
   Instant queue_drained_at_;
 };

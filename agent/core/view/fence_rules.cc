@@ -176,7 +176,8 @@ std::optional<Instant> FenceRules::extra_turn_at() const {
 }
 
 std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
-  if (!automatic(pool) || !split() || never_heard()) return std::nullopt;
+  const bool at_once = claim(pool).cause == ClaimCause::force || view_.partner.wants_fence(pool);
+  if (at_once || !split() || never_heard()) return std::nullopt;
   const std::optional<Turns> regular = turns_in(tie_break(), turns_since());
   const std::optional<Instant> extra = extra_turn_at();
   if (!regular || !extra) return regular;
@@ -186,50 +187,48 @@ std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
 }
 
 Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
-  if (view_.partner.wants_fence(pool)) return {};
-  switch (claim(pool).cause) {
-    case ClaimCause::force:
-      return {};
-    case ClaimCause::operator_:
-      // Just after hapaird starts, allow a full silence timeout for the partner to be heard.
-      if (view_.partner.verdict() == Verdict::unknown)
-        return std::max(view_.partner.silence_over_at(),
-                        view_.lifecycle.started_at() + view_.partner.silence_timeout());
-      // The partner may have the quorum, so let its fence pass first.
-      if (const auto& theirs = view_.partner.view(); theirs && view_.source().withholds_fence(now))
-        return view_.partner.silence().turns_since() + theirs->fence_timing.wait + theirs->fence_timing.acting +
-               kSplitMargin;
-      return is_silent(view_.partner.verdict()) ? automatic_fence_at() : view_.partner.silence_over_at();
-    case ClaimCause::request:
-    case ClaimCause::verdict:
-      break;
-  }
-  Instant due = std::max(now, automatic_fence_at());
-  if (!automatic(pool)) return due;
-  due = std::max(due, claim(pool).written_at + std::min(kVerdictRefresh, view_.config.policy.silence));
+  if (view_.partner.wants_fence(pool) || claim(pool).cause == ClaimCause::force) return {};
+  const Instant due = std::max({now, automatic(pool) ? claimed_fence_at(pool) : ordered_fence_at(now), safe_at()});
+  const std::optional<Turns> own = turns(pool);
+  const Duration delay = view_.config.policy.fence_delay;
+  return own ? own->next(due + delay, std::min(kRoundWindow, own->length)) - delay : due;
+}
+
+Instant FenceRules::ordered_fence_at(Instant now) const {
+  // Just after hapaird starts, allow a full silence timeout for the partner to be heard.
+  if (view_.partner.verdict() == Verdict::unknown)
+    return std::max(view_.partner.silence_over_at(), view_.lifecycle.started_at() + view_.partner.silence_timeout());
+  // The partner may have the quorum, so let its fence pass first.
+  if (const auto& theirs = view_.partner.view(); theirs && view_.source().withholds_fence(now))
+    return view_.partner.silence().turns_since() + theirs->fence_timing.wait + theirs->fence_timing.acting +
+           kSplitMargin;
+  return is_silent(view_.partner.verdict()) ? automatic_fence_at() : view_.partner.silence_over_at();
+}
+
+Instant FenceRules::claimed_fence_at(PoolIndex pool) const {
+  Instant due =
+      std::max(automatic_fence_at(), claim(pool).written_at + std::min(kVerdictRefresh, view_.config.policy.silence));
   // After the client network recovers, wait: a link's carrier returns before its traffic does.
   due = std::max(due, view_.network.reconnected_at(pool) + view_.partner.silence_timeout());
+  // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
+  if (view_.partner.proof().is_from(ProofSource::shutdown) && view_.pools[pool].claims())
+    due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
+  return due;
+}
+
+Instant FenceRules::safe_at() const {
+  Instant due;
   // The partner may be fencing out of turn (rule 2 in disk_signs.h), so wait until that fence would have ended.
   if (const auto disturbed_at = view_.signs.disturbed_at(); disturbed_at && split()) {
     const FenceTiming theirs = tie_break().partner;
-    due = std::max(due, *disturbed_at + theirs.wait + theirs.acting + kSplitMargin);
+    due = *disturbed_at + theirs.wait + theirs.acting + kSplitMargin;
   }
   if (const auto until = view_.source().partner_may_fence_until(); until && split() && view_.partner.contact().get()) {
     const FenceTiming theirs = view_.partner.contact().get()->partner;
     due = std::max(due, *until + theirs.wait + theirs.acting + kSplitMargin);
   }
-  // The partner may have sent a power-off in an earlier split, which could still take effect.
-  if (const std::optional<Contact>& contact = view_.partner.contact().get();
-      contact && contact->partner.acting > Duration{}) {
-    if (const auto ended = view_.partner.silence().split_ended_after(contact->partner.wait))
-      due = std::max(due, *ended + contact->partner.acting + kSplitMargin);
-  }
-  // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
-  if (view_.partner.proof().is_from(ProofSource::shutdown) && view_.pools[pool].claims())
-    due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
-  const std::optional<Turns> own = turns(pool);
-  const Duration delay = view_.config.policy.fence_delay;
-  return own ? own->next(due + delay, std::min(kRoundWindow, own->length)) - delay : due;
+  if (const auto until = view_.partner.pending_power_off().until()) due = std::max(due, *until + kSplitMargin);
+  return due;
 }
 
 // The tie-break applies wherever the partner's daemon may be running and may see this node in the same state.
@@ -253,7 +252,6 @@ TieBreak FenceRules::tie_break() const {
   return {.own = contact->own,
           .partner = contact->partner,
           .name_sorts_first = view_.config.own_side() == ccm::PairSide::lower,
-          .delay_configured = view_.config.policy.fence_delay > Duration{},
           .own_link_down = contact->own_link_down || view_.partner.silence().own_link_was_down()};
 }
 

@@ -38,7 +38,7 @@ class FenceRules {
   [[nodiscard]] bool only_daemon_lost(PoolIndex pool) const;
   // The earliest start of a round for this claim, from `now` on.
   [[nodiscard]] Instant fence_at(Instant now, PoolIndex pool) const;
-  // This node's turns to fence. Empty unless the claim is automatic and the partner may also be about to fence.
+  // This node's turns to fence. Empty if the fence is forced or requested, or the partner cannot be about to fence too.
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
   [[nodiscard]] TieBreak tie_break() const;
@@ -63,6 +63,10 @@ class FenceRules {
   [[nodiscard]] bool disks_quiet() const;
   [[nodiscard]] bool only_lease_left(Instant now, PoolIndex pool, FenceReason reason) const;
   [[nodiscard]] Instant turns_since() const;
+  [[nodiscard]] Instant ordered_fence_at(Instant now) const;
+  [[nodiscard]] Instant claimed_fence_at(PoolIndex pool) const;
+  // When a fence that the partner may have begun out of turn, or in an earlier split, would have ended.
+  [[nodiscard]] Instant safe_at() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.
   [[nodiscard]] std::optional<Instant> extra_turn_at() const;
 

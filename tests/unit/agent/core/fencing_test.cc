@@ -16,8 +16,8 @@ TEST(TheTieBreak, NeverLetsTwoTurnsOverlap) {
   for (const FenceTiming& a : timings) {
     for (const FenceTiming& b : timings) {
       for (const int down : {0, 1, 2, 3}) {
-        const Duration a_starts = a.wait + split_delay({a, b, true, false, (down & 1) != 0});
-        const Duration b_starts = b.wait + split_delay({b, a, false, false, (down & 2) != 0});
+        const Duration a_starts = a.wait + split_delay({a, b, true, (down & 1) != 0});
+        const Duration b_starts = b.wait + split_delay({b, a, false, (down & 2) != 0});
         const bool a_first = a_starts + a.acting + kSplitMargin <= b_starts;
         const bool b_first = b_starts + b.acting + kSplitMargin <= a_starts;
         EXPECT_TRUE(down == 1 ? b_first : down == 2 ? a_first : a_first || b_first) << down;
@@ -26,13 +26,12 @@ TEST(TheTieBreak, NeverLetsTwoTurnsOverlap) {
   }
 }
 
-TEST(TheTieBreak, KeepsTheGapOfConfiguredDelaysUnlessTheyAreEqual) {
+TEST(TheTieBreak, GivesTheSecondTurnToTheLongerDelay) {
   const FenceTiming prompt{seconds(4), seconds(20)};
   const FenceTiming delayed{seconds(6), seconds(20)};
-  EXPECT_EQ(split_delay({delayed, prompt, true, true, false}), Duration{});
-  EXPECT_EQ(split_delay({prompt, delayed, false, false, false}), Duration{});
-  EXPECT_EQ(split_delay({delayed, prompt, true, true, true}), split_delay({prompt, delayed, false, false, true}));
-  EXPECT_EQ(split_delay({delayed, delayed, false, true, false}), seconds(21));
+  EXPECT_EQ(split_delay({prompt, delayed, false, false}), Duration{});
+  EXPECT_EQ(split_delay({delayed, prompt, true, false}), seconds(19));
+  EXPECT_EQ(split_delay({delayed, delayed, false, false}), seconds(21));
 }
 
 TEST(FenceTiming, HasFixedBytes) {

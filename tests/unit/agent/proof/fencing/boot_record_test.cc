@@ -44,6 +44,13 @@ TEST_F(SavedMemory, LastsUntilTheBootEnds) {
   EXPECT_EQ(record_.load().value(), BootMemory{});
 }
 
+TEST_F(SavedMemory, KeepsAPendingPowerOffInOneFlag) {
+  memory_.power_off_pending = true;
+  ASSERT_TRUE(record_.save(memory_));
+  EXPECT_EQ(hex(0, 4), "01005f00");
+  EXPECT_EQ(record_.load().value(), memory_);
+}
+
 TEST_F(SavedMemory, IsRefusedIfDamaged) {
   const std::string good = bytes();
   for (std::size_t i = 0; i < good.size(); ++i) {
