@@ -43,20 +43,33 @@ int ClientRegistry::slot_for(const std::array<char, 24>& name, ClientRefusal& re
                           slots_.begin());
 }
 
+void ClientRegistry::list(Connection& connection, int place) {
+  std::swap(slots_.at(static_cast<std::size_t>(connection.slot)), slots_.at(static_cast<std::size_t>(place)));
+  for (Connection& other : connections_) {
+    if (other.slot == place) other.slot = connection.slot;
+  }
+  connection.slot = place;
+}
+
+void ClientRegistry::fill_listed_slot() {
+  for (Connection& connection : connections_) {
+    if (std::cmp_less(connection.slot, kMaxClients)) continue;
+    const int place = free_listed_slot(name_in(slots_.at(static_cast<std::size_t>(connection.slot)).name));
+    if (place >= 0) list(connection, place);
+    return;
+  }
+}
+
 bool ClientRegistry::pin(Connection& connection) {
   if (std::cmp_greater_equal(connection.slot, kMaxClients)) {
-    Slot& unlisted = slots_.at(static_cast<std::size_t>(connection.slot));
+    const Slot& unlisted = slots_.at(static_cast<std::size_t>(connection.slot));
     int place = free_listed_slot(name_in(unlisted.name));
     for (std::size_t i = 0; place < 0 && i < kMaxClients; ++i) {
       const Slot& slot = slots_[i];
       if (slot.used() && !slot.pinned && !is_daemon_client(name_in(slot.name))) place = static_cast<int>(i);
     }
     if (place < 0) return false;
-    std::swap(unlisted, slots_.at(static_cast<std::size_t>(place)));
-    for (Connection& other : connections_) {
-      if (other.slot == place) other.slot = connection.slot;
-    }
-    connection.slot = place;
+    list(connection, place);
   }
   slots_.at(static_cast<std::size_t>(connection.slot)).pinned = true;
   return true;

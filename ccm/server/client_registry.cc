@@ -321,6 +321,7 @@ void ClientRegistry::close(Connection& connection, ClientState end) {
     slot.block = Mapping();
     slot.event.reset();
     connection.slot = -1;
+    fill_listed_slot();
   }
   connection.socket.reset();  // closing also removes the socket from the epoll set
 }

@@ -176,6 +176,9 @@ class ClientRegistry final : public PortClients {
   [[nodiscard]] int free_listed_slot(std::string_view name) const;
   // Gives the client a lasting slot on the status page. False if all are pinned.
   bool pin(Connection& connection);
+  // Moves the client to that slot of the status page, and the slot's client to its own.
+  void list(Connection& connection, int place);
+  void fill_listed_slot();
   void pin_if_needed(Connection& connection);
   [[nodiscard]] std::size_t number_of(const Connection& connection) const {
     return static_cast<std::size_t>(&connection - connections_.data());

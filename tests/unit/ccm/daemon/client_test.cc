@@ -196,9 +196,9 @@ TEST_F(CcmClient, SixOfManyMayReportProgress) {
   EXPECT_TRUE(eventually([&] { return !clients[0].alive(); })) << "its report would reach nobody";
   EXPECT_TRUE(std::ranges::all_of(std::span(clients).subspan(1), [](Client& client) { return client.alive(); }));
   clients[20].leave();
-  ASSERT_TRUE(state_becomes("client-20", ClientState::left));
-  clients[1].progress(report);
-  EXPECT_TRUE(state_becomes("client-1", ClientState::registered));
+  ASSERT_TRUE(state_becomes("client-1", ClientState::registered)) << "the next one is listed";
+  clients[9].progress(report);
+  EXPECT_TRUE(state_becomes("client-9", ClientState::registered));
 }
 
 TEST_F(CcmClient, GarbageIsRefusedAndTheOthersStay) {
