@@ -42,7 +42,6 @@ class Comparison {
     poison(*one_, *other_);
     poison(*other_, *one_);
     leases();
-    fences();
     fence_targets();
     return std::move(found_);
   }
@@ -223,22 +222,6 @@ class Comparison {
                                                                target)));
       }
     }
-  }
-
-  // Warns about similar fence delays. Without an arbiter or a mailbox disk, both nodes could then fence in a split.
-  void fences() {
-    const bool decides = one_->arbiter == ArbiterKind::none && other_->arbiter == ArbiterKind::none;
-    const bool disk = without_disks(*one_) < one_->pair.networks.size();
-    const auto& [one, other] = std::pair(one_->fencing.devices, other_->fencing.devices);
-    if (!decides || disk || one.empty() || other.empty()) return;
-    // Equal delays are resolved by the tie-break.
-    const Duration gap = std::chrono::abs(one.front().delay - other.front().delay);
-    if (gap == Duration{} || gap >= std::chrono::seconds(2)) return;
-    found_.remarks.push_back(other_->source.remark(
-        "fencing.devices", fmt::format("delay_ms differs by only {:g} from that in {}, so a split may power off both "
-                                       "nodes; remove delay_ms, or the option delay, "
-                                       "from both files to use the automatic tie-break",
-                                       ms_of(gap), one_->source.place("fencing.devices"))));
   }
 
   const AgentConfig* one_;

@@ -55,9 +55,10 @@ void add_proofs(const AgentConfig& config, std::vector<TimelineStep>& steps) {
   if (!devices.empty()) {
     const int rounds = config.fencing.attempts;
     const bool skips_turn = has_mailbox_disk(config) || shows_life_on_disks(config);
-    if (!skips_turn && !wins_ties(config) && split_times(config.fencing).delay == Duration{} &&
-        losers_delay(config) > Duration{}) {
-      steps.push_back({"without proof: the tie-break delay, unless the partner has a delay_ms", losers_delay(config)});
+    const Duration delay = split_times(config.fencing).delay;
+    if (!skips_turn && (!wins_ties(config) || delay > Duration{}) && losers_delay(config) > delay) {
+      steps.push_back({"without proof: the tie-break delay, unless the partner has a longer delay_ms",
+                       losers_delay(config) - delay});
     }
     steps.push_back({fmt::format("{} confirms the fence (retried with backoff after {} rounds)", devices, rounds),
                      all_fence_rounds(config)});

@@ -22,7 +22,7 @@ hapair_library(hapair_agent_core OPTIMISED
           ownership/ownership_store.cc
           ownership/permit.cc ownership/record_merge.cc partner/copies.cc partner/copy_leases.cc
           partner/disk_contact.cc partner/last_contact.cc partner/stored_proof.cc partner/partner_blocks.cc
-          partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/publisher.cc
+          partner/partner_ownership.cc partner/partner_status.cc partner/partner_tracker.cc partner/pending_power_off.cc partner/publisher.cc
           partner/running_evidence.cc partner/shutdown_watch.cc partner/silence.cc placement/client_network.cc
           placement/cluster_notifier.cc placement/pacemaker_placement.cc placement/pair_placement.cc
           placement/move_readiness.cc placement/planned_moves.cc pool/pool_failures.cc pool/pool_machine.cc pool/pool_sequence.cc

@@ -47,7 +47,7 @@ void ReplicationService::refresh() {
   Duration pause = kCopyPoll;
   for (auto& [pool, resource] : resources_) {
     const PoolReport report = engine_.pool_report(pool);
-    resource.refresh(clock_.now(), kernel, report.partner_copy,
+    resource.refresh(clock_.now(), kernel, report.partner_copy_doubted ? CopyState::unknown : report.partner_copy,
                      report.maintenance || engine_.node_state() == NodeState::maintenance);
     if (resource.expects_call()) pause = kHandlerPoll;
   }

@@ -51,7 +51,7 @@ class Commands(Office):
             self.pair.shell(node, f"systemd-run {self.pair.build}/agent/dashboard/hapair-dashboard")
             wait_until(lambda: self.operate(node, action="pool-clear").returncode == 0, "the dashboard answers")
 
-    def operate(self, node, **operation):
+    def operate(self, node, /, **operation):
         return self.pair.run(node, "/usr/bin/python3", "-B", SOURCE / "tests/host/dashboard_operator.py",
                              json.dumps({"pool": "office"} | operation))
 

@@ -16,6 +16,7 @@ class Survivor final : public Checker {
  public:
   void on_fence(World& world, NodeIndex asker) override {
     sent_.at(asker) = !world.forced(asker) && !world.taken_blindly();
+    sent_at_.at(asker) = world.now();
     if (!clean_split_ || !sent_.at(asker)) return;
     const NodeIndex partner = 1 - asker;
     const bool only_partner = world.now() - carrier_at_.at(asker) >= kInformed &&
@@ -43,7 +44,10 @@ class Survivor final : public Checker {
     }
     in_touch_at_ = world.now();
     clean_split_ = world.now() - out_of_touch_at_ >= kInformed;
-    if (clean_split_) sent_ = switched_off_ = {};
+    if (!clean_split_) return;
+    switched_off_ = {};
+    for (NodeIndex n = 0; n < World::kNodes; ++n)
+      sent_.at(n) &= world.now() - sent_at_.at(n) <= world.options().room.power_drop + kInformed;
   }
 
  private:
@@ -51,6 +55,7 @@ class Survivor final : public Checker {
   Instant out_of_touch_at_;
   bool clean_split_ = false;  // it began between healthy nodes, and they still are
   std::array<bool, 2> sent_{};
+  std::array<Instant, 2> sent_at_{};
   std::array<bool, 2> switched_off_{};
   std::array<bool, 2> switched_off_by_partner_{};  // and its hapaird has not run since
   std::array<Instant, 2> carrier_at_{};

@@ -26,6 +26,15 @@ bool ReplicatedDisk::stays_away(NodeIndex node) const {
          world_.engine(1) != nullptr && world_.engine(node)->pool_report(pool_).partner_copy == agent::CopyState::sole;
 }
 
+// Only with a witness can a copy be current for DRBD and still lack writes. hapaird decides that from the partner's
+// status.
+bool ReplicatedDisk::trusts_partner(NodeIndex node) const {
+  if (world_.options().policy.lease_arbiter != agent::LeaseArbiter::mailbox || sole(1 - node)) return true;
+  if (world_.engine(node) == nullptr) return false;
+  const agent::PoolReport report = world_.engine(node)->pool_report(pool_);
+  return is_current(report.partner_copy) && !report.partner_copy_doubted;
+}
+
 void ReplicatedDisk::turn() {
   for (const NodeIndex node : {0UL, 1UL}) {
     Copy& copy = copies_.at(node);
@@ -63,7 +72,7 @@ void ReplicatedDisk::connect() {
   if (copies_[0].diverged || copies_[1].diverged || (copies_[0].primary && copies_[1].primary)) return;
   // As hapaird does, a node without data connects only to a current copy.
   for (const NodeIndex node : {0UL, 1UL}) {
-    if (copies_.at(node).disk < Disk::outdated && !current(1 - node)) return;
+    if (copies_.at(node).disk < Disk::outdated && (!current(1 - node) || !trusts_partner(node))) return;
     // With the default rr-conflict, DRBD drops a connection that would make a primary the target of a resync.
     if (copies_.at(node).primary && current(node) && sole(1 - node)) return;
     if (copies_.at(node).disk == Disk::diskless && (sole(1 - node) || world_.now() - changed_at_ < kRejoinTime)) return;
@@ -215,7 +224,7 @@ bool ReplicatedDisk::outdate(NodeIndex node) {
   if (copy.primary) return false;
   drop_link(node);
   if (copy.disk > Disk::outdated) copy.disk = Disk::outdated;
-  copy.peer_outdated = false;
+  if (copy.disk != Disk::diskless) copy.peer_outdated = false;
   return true;
 }
 
@@ -248,8 +257,8 @@ void ReplicatedDisk::answer(NodeIndex node, const agent::AnswerHold& answer) {
 }
 
 void ReplicatedDisk::fail_disk(NodeIndex node) {
-  if (!in_sync() && !(sole(1 - node) && copies_.at(node).up && !current(node))) return;
-  lose_disk(node);
+  const bool alone = sole(node) && copies_.at(node).session == 0 && copies_.at(node).primary;
+  if (in_sync() || alone || (sole(1 - node) && copies_.at(node).up && !current(node))) lose_disk(node);
 }
 
 void ReplicatedDisk::lose_disk(NodeIndex node) {
@@ -260,11 +269,15 @@ void ReplicatedDisk::lose_disk(NodeIndex node) {
 
 void ReplicatedDisk::return_disk(NodeIndex node) {
   Copy& copy = copies_.at(node);
-  if (copy.disk == Disk::diskless && copy.session == 0) copy.disk = copy.failed_as;
+  if (copy.disk != Disk::diskless || copy.session != 0) return;
+  copy.disk = copy.up && copy.failed_as == Disk::consistent && copy.peer_outdated ? Disk::up_to_date : copy.failed_as;
 }
 
 void ReplicatedDisk::replace_disk(NodeIndex node) {
   if (copies_.at(node).disk != Disk::diskless) return;
+  if (!complete(1 - node) && copies_.at(node).data == acknowledged_ && copies_.at(node).failed_as == Disk::consistent)
+    return return_disk(node);
+  copies_.at(node).peer_outdated = false;
   copies_.at(node).disk = Disk::inconsistent;
   if (connected()) copies_.at(1 - node).peer_outdated = true;
   changed_at_ = world_.now();

@@ -34,8 +34,9 @@ class ReplicatedDisk {
   void lose_disk(NodeIndex node);
   // A failed disk works again, with the metadata from before its failure.
   void return_disk(NodeIndex node);
-  // Ignored unless the other copy has every write, because no software survives the loss of the only one.
+  // Ignored unless the other copy has every write, or this node writes alone.
   void fail_disk(NodeIndex node);
+  // A disk with the only copy is repaired instead.
   void replace_disk(NodeIndex node);
   // The operator gives up the writes that only the other copy has.
   void accept(NodeIndex node);
@@ -83,6 +84,7 @@ class ReplicatedDisk {
     return reachable() && copies_[0].session != 0 && copies_[0].session == copies_[1].session;
   }
   [[nodiscard]] bool stays_away(NodeIndex node) const;
+  [[nodiscard]] bool trusts_partner(NodeIndex node) const;
   void connect();
   void disconnect(NodeIndex node);
   void resync();

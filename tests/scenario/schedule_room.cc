@@ -105,6 +105,17 @@ void second_split_after_a_restart(World& world, NodeIndex node, int percent) {
   expect_one_on(world, "a second split");
 }
 
+void split_after_a_pause(World& world, NodeIndex node, int percent) {
+  world.pause(node);
+  world.advance(milliseconds(4500 + 30 * percent));
+  if (!world.powered(node)) return;
+  world.resume(node);
+  world.advance(seconds(2));
+  split(world);
+  demand_one_survivor(world);
+  expect_one_on(world, "a split after a pause");
+}
+
 void split_without_clients(World& world, NodeIndex node, int percent) {
   world.set_carrier(node, false);
   world.advance(milliseconds(100 * percent));
@@ -195,6 +206,7 @@ constexpr NamedStory kStories[] = {{"split", plain_split},
                                    {"a daemon restarts in a split", daemon_restarts_in_split},
                                    {"an operator takes over in a split", operator_takes_over_in_split},
                                    {"a second split after a restart", second_split_after_a_restart},
+                                   {"a split after a pause", split_after_a_pause},
                                    {"split without clients", split_without_clients},
                                    {"deaf", deaf},
                                    {"mains lost", mains_lost},

@@ -94,6 +94,8 @@ void FenceDriver::start_round(Instant now, PoolIndex due) {
     automatic |= pool.claim().automatic();
   }
   only_disks_ = view_.rules.only_disks(due);
+  const EnginePolicy& policy = view_.config.policy;
+  partner_.outgoing_power_off().on_round_begun(now + policy.fence_delay + fence_timing(policy).acting);
   if (fence_.start(now, automatic && !(only_disks_ && view_.signs.partner_has_no_disks()))) limit_.count(now);
   const bool beyond_limit = fence_.counted() && limit_.exceeded(now);
   out_.log(now, decision, msg::FenceStarted{fence_.attempt(), view_.config.policy.fence_attempts, beyond_limit});
@@ -200,6 +202,9 @@ void FenceDriver::end_round(Instant now, const FenceReport& report) {
   using Outcome = FenceCoordinator::Outcome;
   const std::vector<PoolIndex> claims = claims_written_by(view_.pools, fence_.began_at());
   const Outcome outcome = fence_.on_result(now, report.result, view_.config.policy);
+  const bool left_power_alone = report.result == FenceResult::failed || report.by_partner || only_disks_ ||
+                                (report.result == FenceResult::confirmed && report.by_disks);
+  if (left_power_alone) partner_.outgoing_power_off().on_power_untouched();
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
     return out_.log(now, partner_.decision(), msg::FenceCancelled{});
   }
@@ -225,7 +230,10 @@ void FenceDriver::conclude(Instant now, const FenceReport& report, Instant began
   history_.record(now, report);
   out_.log(now, claims.empty() ? partner_.decision() : view_.pools[claims.front()].decision(), msg::FenceEnded{report});
   if (report.result != FenceResult::confirmed) return;
-  if (!report.by_query && !report.by_partner && !report.by_disks) partner_.pending_power_off().on_fenced();
+  if (!report.by_partner && !report.by_disks) {
+    partner_.outgoing_power_off().on_partner_off();
+    if (!report.by_query) partner_.incoming_power_off().on_fenced();
+  }
   if (!report.by_partner) return partner_.prove_down(proof_of(now, report), began);
   // A partner that has obeyed a poison order keeps running, so its answer is no proof for later claims.
   for (const PoolIndex pool : claims) {
@@ -239,7 +247,8 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(fence_.deadline());
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
-  wakeup.if_ahead(partner_.pending_power_off().until());
+  wakeup.if_ahead(partner_.incoming_power_off().until());
+  wakeup.if_ahead(partner_.outgoing_power_off().until());
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (view_.rules.awaits_proof(i)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));
     if (view_.write_holds.awaits_proof(i)) wakeup.if_ahead(partner_.down_at());

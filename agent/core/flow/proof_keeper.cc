@@ -53,7 +53,8 @@ void ProofKeeper::note_tested_signs() {
 
 void ProofKeeper::save() {
   BootMemory memory{.contact = partner_.contact().get(), .proof = partner_.proof().get(), .kept = {}};
-  memory.power_off_pending = partner_.pending_power_off().until() > view_.lifecycle.last_step();
+  memory.power_off_incoming = partner_.incoming_power_off().until() > view_.lifecycle.last_step();
+  memory.power_off_outgoing = partner_.outgoing_power_off().until() > view_.lifecycle.last_step();
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (const std::optional<KeptPool>& kept = store_.kept(i)) memory.kept.push_back(*kept);
   }

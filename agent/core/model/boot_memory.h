@@ -65,7 +65,8 @@ struct BootMemory {
   std::optional<Contact> contact;
   std::optional<DownProof> proof;
   std::vector<KeptPool> kept;
-  bool power_off_pending = false;  // see PendingPowerOff
+  bool power_off_incoming = false;  // see pending_power_off.h
+  bool power_off_outgoing = false;
   bool operator==(const BootMemory&) const = default;
 };
 

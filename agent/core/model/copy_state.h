@@ -32,6 +32,7 @@ struct PublishedCopy {
   CopyRequest request = CopyRequest::none;
   bool outdated = false;  // it was outdated in answer to the partner's current request
   bool vouches = false;   // it is unusable, and the reader's copy has every acknowledged write; since 0.6.0
+  bool doubted = false;   // it seems current, but the reader may have written alone; since 0.6.0
   bool operator==(const PublishedCopy&) const = default;
 };
 

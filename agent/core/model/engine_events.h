@@ -601,6 +601,7 @@ struct PoolReport {
   bool resets_used_up = false;      // another failed stop will not fence or reset this node
   CopyState copy = CopyState::none;
   CopyState partner_copy = CopyState::none;  // `none` also while the partner does not answer
+  bool partner_copy_doubted = false;         // it seems current, but may lack what this node wrote alone
   bool copy_eligible = true;
   bool writes_held = false;
   bool witnessed = false;      // the witness can let this node write alone

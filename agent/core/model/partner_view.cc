@@ -235,6 +235,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
   view.storage_saved = (more.flags & StatusExtensionLayout::kStorageSaved) != 0;
   if ((more.flags & StatusExtensionLayout::kUnconfirmedDevice) != 0) view.faults |= NodeFaults::kUnconfirmedDevice;
   view.tests_devices = view.reads_vouching = more.version >= 2;
+  if (more.version >= 2) view.power_off_sent = (more.flags & StatusExtensionLayout::kPowerOffSent) != 0;
   if (view.lease.fed > view.lease_over) return std::nullopt;
   view.pools.resize(pools.size());
   for (std::size_t i = 0; i < block.pool_count; ++i) {
@@ -245,6 +246,7 @@ std::optional<PartnerView> read_block(const ccm::AgentBlockLayout& block, const 
     if (pool.ballot_epoch > kHighestKeptEpoch) return std::nullopt;
     entry->full_digests = {pool.settings_digest, pool.usage_digest};
     entry->copy.vouches = (more.vouches >> i & 1U) != 0;
+    entry->copy.doubted = (more.doubted >> i & 1U) != 0;
     entry->ballot_epoch = Epoch(pool.ballot_epoch);
     if ((more.flags & StatusExtensionLayout::kStorageRecords) != 0)
       entry->storage = {pool.storage_revision, pool.storage_digest, pool.storage_identity, pool.storage_filter};
@@ -312,6 +314,7 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   layout.flags = Layout::kStorageRecords;
   if (view.storage_saved) layout.flags |= Layout::kStorageSaved;
   if ((view.faults.node & NodeFaults::kUnconfirmedDevice) != 0) layout.flags |= Layout::kUnconfirmedDevice;
+  if (view.power_off_sent) layout.flags |= Layout::kPowerOffSent;
   if (view.lease.offered) layout.flags |= Layout::kLeaseOffered;
   if (view.lease.bound) layout.flags |= Layout::kLeaseBound;
   if (view.lease.armed) layout.flags |= Layout::kLeaseArmed;
@@ -319,6 +322,7 @@ ccm::AgentExtensionLayout write_extension(const PublishedView& view) {
   for (std::size_t i = 0; i < view.pools.size(); ++i) {
     const PublishedPool& pool = view.pools[i];
     if (pool.copy.vouches) layout.vouches |= static_cast<std::uint16_t>(1U << i);
+    if (pool.copy.doubted) layout.doubted |= static_cast<std::uint16_t>(1U << i);
     layout.pools.at(i) = {pool.full_digests.settings, pool.full_digests.usage, pool.ballot_epoch.value(),
                           pool.storage.revision,      pool.storage.digest,     pool.storage.identity,
                           pool.storage.filter};

@@ -112,9 +112,10 @@ struct PartnerView {
   bool shows_life = false;  // it writes signs of life to the disks during a silence (DiskSigns)
   bool replicates = false;  // it has replicated pools, and can read PublishedCopy
   PublishedLease lease{};
-  bool storage_saved = false;   // it is not writing its storage records
-  bool tests_devices = false;   // its release has the drills for watchdogs and power devices
-  bool reads_vouching = false;  // its release knows PublishedCopy::vouches
+  bool storage_saved = false;            // it is not writing its storage records
+  bool tests_devices = false;            // its release has the drills for watchdogs and power devices
+  bool reads_vouching = false;           // its release knows PublishedCopy::vouches
+  std::optional<bool> power_off_sent{};  // it may still reach the reader; empty before 0.6.0
 
   [[nodiscard]] bool in_standby() const { return standby.own.has(Directive::kStandby); }
 };
@@ -169,6 +170,7 @@ struct PublishedView {
   bool replicates = false;
   PublishedLease lease{};
   bool storage_saved = false;
+  bool power_off_sent = false;
   bool operator==(const PublishedView&) const = default;
 };
 

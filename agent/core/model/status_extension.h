@@ -33,12 +33,14 @@ struct StatusExtensionLayout {
   static constexpr std::uint16_t kStorageRecords = 16;  // since version 2
   static constexpr std::uint16_t kStorageSaved = 32;
   static constexpr std::uint16_t kUnconfirmedDevice = 64;  // 0.5.0 gives that bit of NodeFaults another meaning
+  static constexpr std::uint16_t kPowerOffSent = 128;
 
   std::uint16_t version;  // 0: there is no extension
   std::uint16_t flags;
   std::uint32_t lease_fed_ms;  // LeaseTerms::fed
   std::uint16_t vouches;       // PublishedCopy::vouches, a bit for each entry; since version 2
-  std::array<std::uint8_t, 246> zero;
+  std::uint16_t doubted;       // PublishedCopy::doubted, in the same way
+  std::array<std::uint8_t, 244> zero;
   std::array<PoolExtensionLayout, ccm::kMaxPools> pools;  // in the order of the block's entries
 };
 static_assert(sizeof(StatusExtensionLayout) == sizeof(ccm::AgentExtensionLayout));

@@ -31,6 +31,7 @@ void Copies::on_seen(Instant now, const CopySeen& seen) {
     entry.stored_witness = seen.witness_earlier;
     entry.witness = seen.witness_earlier.witness;
   }
+  entry.ahead = !seen.linked && (entry.ahead || (seen.state == CopyState::sole && seen.in_use));
   const bool failed = is_current(before.state) && seen.state == CopyState::absent && !leaving_;
   if (failed || seen.state == CopyState::stale) note_in_sync(seen.pool, std::nullopt);
   if (!is_current(seen.state)) entry.agreement = Agreement::doubted;
@@ -100,6 +101,15 @@ bool Copies::vouches(PoolIndex pool) const {
   const CopyState state = own(pool).state;
   return own(pool).partner_complete && (state == CopyState::absent || state == CopyState::stale) && !leaving_ &&
          partner_.view() && partner_.view()->reads_vouching;
+}
+
+bool Copies::doubted(PoolIndex pool) const {
+  return own(pool).state == CopyState::current && !own(pool).linked && !leases_.allows_start(pool);
+}
+
+bool Copies::partner_doubted(PoolIndex pool) const {
+  const PublishedCopy theirs = partners(pool);
+  return theirs.state == CopyState::current && (theirs.doubted || entries_[pool].ahead);
 }
 
 // If both copies are `sole`, they have diverged, and an operator must choose.

@@ -33,6 +33,10 @@ class Copies {
   [[nodiscard]] bool held(PoolIndex pool) const { return own(pool).hold != 0; }
   // This node can confirm that the partner's copy has every write, which the partner cannot know after a boot.
   [[nodiscard]] bool vouches(PoolIndex pool) const;
+  // DRBD calls the copy current, but the other node may have written alone. If that node has lost its disk since, a
+  // connection would make this the only current copy.
+  [[nodiscard]] bool doubted(PoolIndex pool) const;
+  [[nodiscard]] bool partner_doubted(PoolIndex pool) const;
 
   [[nodiscard]] bool eligible(PoolIndex pool) const;
   [[nodiscard]] bool partner_eligible(PoolIndex pool) const;
@@ -49,6 +53,7 @@ class Copies {
   struct Entry {
     CopySeen own;
     Agreement agreement = Agreement::not_heard;
+    bool ahead = false;   // this node may have written alone since the last connection
     bool stored = false;  // the last StoreAgreement
     WitnessRecord stored_witness;
     std::uint64_t witness = 0;  // the mailbox disks that would show the partner's ballot

@@ -35,6 +35,11 @@ void CopyLeases::update() {
   for (PoolIndex i = 0; i < entries_.size(); ++i) {
     Epoch& harmless = entries_[i].harmless;
     if (applies(i)) harmless = std::max(harmless, store_.wanted(i).in_sync_at.value_or(Epoch()));
+    if (applies(i) && store_.wanted().pair.bound) {
+      entries_[i].was_bound = true;
+    } else if (const PartnerPool* theirs = partner_.responds() ? partner_.pool(i) : nullptr) {
+      entries_[i].was_bound &= theirs->copy.state != CopyState::current && theirs->copy.state != CopyState::unknown;
+    }
     if (!connected(i)) continue;
     harmless = std::max({harmless, partner_.pool(i)->epoch, partner_.pool(i)->ballot_epoch});
     if (partner_.has_seen(1)) entries_[i].bound = false;

@@ -5,7 +5,8 @@
 // Terms
 //   bound     It starts the pool only within kCopyLease of a clean read. It is bound while its node lease binds it.
 //             It is also bound from its start, because an earlier hapaird may have been, until the partner has
-//             acknowledged its status with both copies connected and current.
+//             acknowledged its status with both copies connected and current. It stays bound after its lease, until
+//             a partner that still has its data has reported that it did not write alone.
 //   clean     The witness shows no decision or vote for the partner above the harmless epoch.
 //   harmless  An epoch is harmless if the partner published it while both copies were connected and current, if it was
 //             decided for this node, or if it was found decided while this node was not bound.
@@ -64,6 +65,7 @@ class CopyLeases {
  private:
   struct Entry {
     bool bound = false;
+    bool was_bound = false;
     Epoch harmless;
     Epoch decided;
     Epoch partner_epoch;             // the highest that the newest read shows for the partner; may be 0
@@ -71,7 +73,7 @@ class CopyLeases {
   };
 
   [[nodiscard]] bool bound(PoolIndex pool) const {
-    return entries_[pool].bound || (applies(pool) && store_.wanted().pair.bound);
+    return entries_[pool].bound || entries_[pool].was_bound || (applies(pool) && store_.wanted().pair.bound);
   }
 
   const EngineConfig& config_;

@@ -46,7 +46,8 @@ std::optional<heartbeat::Assessment> PartnerTracker::assess(Instant now, const h
 
 void PartnerTracker::restore(Instant now, const BootMemory& memory) {
   contact_.restore(now, memory.contact);
-  pending_power_off_.restore(now, memory);
+  incoming_.restore(now, memory);
+  if (memory.power_off_outgoing) outgoing_.on_round_begun(now + fence_timing(config_.policy).acting);
   proof_.restore(memory.proof);
 }
 
@@ -66,9 +67,9 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
     contact_.on_silence(watched ? std::optional(silence_.since()) : std::nullopt, acknowledged_at);
   }
   if ((verdict() == Verdict::unreachable || deaf()) && !went_down_ && !proof_.covers_copies()) {
-    pending_power_off_.on_split(silence_.last_heard());
+    incoming_.on_split(silence_.last_heard(), contact_.get());
   } else if (!silence_.lasts() && verdict() != Verdict::unknown) {
-    pending_power_off_.on_split_ended(now, contact_.get());
+    incoming_.on_split_ended(now, contact_.get());
   }
   if (silence_.own_link_was_down()) contact_.on_own_link_down();
   running_.on_verdict(now, before, verdict());
@@ -116,7 +117,7 @@ void PartnerTracker::note_going_down(Verdict before) {
 }
 
 void PartnerTracker::prove_down(DownProof proof, Instant began) {
-  if (proof.scope == ProofScope::node) pending_power_off_.on_split_ended(proof.at, contact_.get());
+  if (proof.scope == ProofScope::node) incoming_.on_split_ended(proof.at, contact_.get());
   if (proof_.take(std::move(proof), began) && proven_down() && !status_.is_set_aside()) status_.set_aside();
 }
 
@@ -160,7 +161,10 @@ void PartnerTracker::prove_by_shutdown(Instant now) {
 
 void PartnerTracker::update(Instant now) {
   if (responds()) heard_at_ = now;
-  if (responds() && view()) contact_.on_status(status_.boot_id(), *view(), true);
+  if (responds() && view()) {
+    contact_.on_status(status_.boot_id(), *view(), true);
+    incoming_.on_status(now, status_.boot_id(), *view());
+  }
   prove_by_boot(now);
   prove_by_shutdown(now);
   const bool leaving = verdict() == Verdict::leaving && view() && !config_.policy.cluster_decides;

@@ -51,7 +51,8 @@ class PartnerTracker {
   void forget_status() { status_.forget(); }
   StoredProof& proof() { return proof_; }
   Silence& silence() { return silence_; }
-  PendingPowerOff& pending_power_off() { return pending_power_off_; }
+  IncomingPowerOff& incoming_power_off() { return incoming_; }
+  OutgoingPowerOff& outgoing_power_off() { return outgoing_; }
   // Called at every step.
   void update(Instant now);
 
@@ -64,7 +65,8 @@ class PartnerTracker {
   [[nodiscard]] const PartnerPool* pool(PoolIndex index) const { return view() ? &view()->pools[index] : nullptr; }
   [[nodiscard]] const std::optional<heartbeat::Sighting>& sighting() const { return sighting_; }
   [[nodiscard]] const Silence& silence() const { return silence_; }
-  [[nodiscard]] const PendingPowerOff& pending_power_off() const { return pending_power_off_; }
+  [[nodiscard]] const IncomingPowerOff& incoming_power_off() const { return incoming_; }
+  [[nodiscard]] const OutgoingPowerOff& outgoing_power_off() const { return outgoing_; }
   [[nodiscard]] const RunningEvidence& running() const { return running_; }
   [[nodiscard]] bool runs(Instant now) const { return running_.runs(now, config_.policy.beats_end); }
   [[nodiscard]] bool configuration_differs() const { return configuration_differs_; }
@@ -142,7 +144,8 @@ class PartnerTracker {
   Instant boot_seen_at_;  // the first sighting of that boot
   Instant heard_at_;
   Silence silence_;
-  PendingPowerOff pending_power_off_;
+  IncomingPowerOff incoming_;
+  OutgoingPowerOff outgoing_;
   RunningEvidence running_;
   ShutdownWatch shutdown_{config_};
   StoredProof proof_{config_};

@@ -1,39 +1,55 @@
-// How long a power-off that the partner has sent in a split may still take effect. A fence in that time could leave
-// both nodes off.
+// Power-offs that have been sent and may still take effect. A fence by the node that such a power-off is about to reach
+// could leave both nodes off.
+//
+// The sender says in its status that one is on its way. Without a status, as from 0.5.0, a node assumes one after
+// every split that was long enough.
 #pragma once
 
-#include <algorithm>
 #include <optional>
-#include <utility>
 
 #include "agent/core/model/boot_memory.h"
+#include "agent/core/model/partner_view.h"
+#include "ccm/base/ids.h"
 #include "ccm/base/time.h"
 
 namespace hapair::agent {
 
-class PendingPowerOff {
+// One that may reach this node.
+class IncomingPowerOff {
  public:
-  // The earlier hapaird has stored only that a power-off was pending, so the whole time begins again.
-  void restore(Instant now, const BootMemory& memory) {
-    if (!memory.contact) return;
-    if (memory.power_off_pending) until_ = now + memory.contact->partner.acting;
-    if (!memory.proof) split_since_ = memory.contact->ended_at;
-  }
-  void on_split(Instant last_heard) { split_since_ = std::min(split_since_.value_or(last_heard), last_heard); }
+  void restore(Instant now, const BootMemory& memory);
+  void on_split(Instant last_heard, const std::optional<Contact>& contact);
   // The partner is heard again, or is known to be off.
-  void on_split_ended(Instant now, const std::optional<Contact>& contact) {
-    const std::optional<Instant> since = std::exchange(split_since_, std::nullopt);
-    if (since && contact && contact->partner.acting > Duration{} && now - *since >= contact->partner.wait)
-      until_ = now + contact->partner.acting;
-  }
+  void on_split_ended(Instant now, const std::optional<Contact>& contact);
   // This node has fenced the partner in its own turn, when the partner's was over.
   void on_fenced() { split_since_.reset(); }
+  // Called at every step while the partner responds.
+  void on_status(Instant now, const BootId& boot, const PartnerView& view);
 
   [[nodiscard]] const std::optional<Instant>& until() const { return until_; }
 
  private:
   std::optional<Instant> split_since_;
   std::optional<Instant> until_;
+  BootId sender_;  // a later boot does not know what this one has sent
+};
+
+// One that may reach the partner.
+class OutgoingPowerOff {
+ public:
+  void on_round_begun(Instant acts_until) {
+    before_round_ = until_;
+    until_ = acts_until;
+  }
+  // No device has been told to switch in this round.
+  void on_power_untouched() { until_ = before_round_; }
+  void on_partner_off() { until_ = before_round_ = std::nullopt; }
+
+  [[nodiscard]] const std::optional<Instant>& until() const { return until_; }
+
+ private:
+  std::optional<Instant> until_;
+  std::optional<Instant> before_round_;
 };
 
 }  // namespace hapair::agent

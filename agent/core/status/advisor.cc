@@ -160,6 +160,13 @@ NodeReason takeover_reason(const EngineState& view, PoolRange pools) {
               true};
     }
     if (NodeReason reason = uncommitted_claim_reason(view, i); !reason.empty()) return reason;
+    if (view.waits[i].fence == FenceRule::turn && view.pools[i].claims() && !view.pools[i].claim().automatic()) {
+      return {fmt::format(
+                  "{} is not taken over yet: this node waits for its turn to fence {}, so that both cannot lose power",
+                  name_of(view, i), partner),
+              fmt::format("wait; or, if {} cannot be fencing this node, run here: hapair takeover --force {}", partner,
+                          name_of(view, i))};
+    }
   }
   for (const PoolIndex i : pools) {
     if (!view.waits[i].has(Wait::partner_lease)) continue;

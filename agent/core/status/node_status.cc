@@ -134,6 +134,7 @@ PublishedView published_view(const EngineState& view, Instant now) {
   const DurableState& directives = view.store.failing() ? view.store.wanted() : view.store.durable();
   published.standby = directives.standby;
   published.storage_saved = view.storage_records.settled();
+  published.power_off_sent = view.partner.outgoing_power_off().until() > view.lifecycle.last_step();
   published.pools.reserve(view.pools.size());
   for (PoolIndex i = 0; i < view.pools.size(); ++i) {
     const PoolMachine& pool = view.pools[i];
@@ -167,8 +168,8 @@ PublishedView published_view(const EngineState& view, Instant now) {
     entry.storage = view.storage_records.summary(i);
     published.replicates |= view.copies.replicated(i);
     if (!view.partner.view() || view.partner.view()->replicates) {
-      entry.copy = {view.copies.own(i).state, view.copies.own(i).linked, view.write_holds.request(i),
-                    view.outdater.answered(i), view.copies.vouches(i)};
+      entry.copy = {view.copies.own(i).state,  view.copies.own(i).linked, view.write_holds.request(i),
+                    view.outdater.answered(i), view.copies.vouches(i),    view.copies.doubted(i)};
       // DRBD reports that only a moment after the witness has allowed it.
       if (entry.copy.state == CopyState::current && view.witness.decided(i)) entry.copy.state = CopyState::sole;
       if (entry.copy.request == CopyRequest::none && view.copy_leases.awaits_acknowledgment(i))
@@ -223,6 +224,7 @@ PoolReport pool_report(const EngineState& view, PoolIndex index) {
           .resets_used_up = !view.store.wanted(index).resets.allows_another(),
           .copy = view.copies.own(index).state,
           .partner_copy = view.copies.partners(index).state,
+          .partner_copy_doubted = view.copies.partner_doubted(index),
           .copy_eligible = view.copies.eligible(index),
           .writes_held = view.copies.held(index),
           .witnessed = view.witness.available(index),

@@ -113,9 +113,10 @@ std::string verdict_implication(const EngineState& view) {
             after(view.partner.silence_timeout()));
       }
       if (automatic.empty() && policy.silence > policy.takeover_hold) {
-        return fmt::format(
-            "takeover starts as soon as it is proven down; without proof it is fenced {}",
-            after(std::max(view.rules.automatic_fence_at() - view.partner.assessment().since, Duration{})));
+        return fmt::format("takeover starts as soon as it is proven down; without proof it is fenced {}",
+                           after(std::max(std::max(view.rules.automatic_fence_at(), view.rules.safe_at()) -
+                                              view.partner.assessment().since,
+                                          Duration{})));
       }
       return automatic.empty() ? fmt::format("its pools are claimed {} and start once fencing is confirmed",
                                              after(policy.takeover_hold))

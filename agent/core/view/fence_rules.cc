@@ -187,7 +187,8 @@ std::optional<Turns> FenceRules::turns(PoolIndex pool) const {
 }
 
 Instant FenceRules::fence_at(Instant now, PoolIndex pool) const {
-  if (view_.partner.wants_fence(pool) || claim(pool).cause == ClaimCause::force) return {};
+  if (claim(pool).cause == ClaimCause::force) return {};
+  if (view_.partner.wants_fence(pool)) return view_.partner.incoming_power_off().until().value_or(Instant());
   const Instant due = std::max({now, automatic(pool) ? claimed_fence_at(pool) : ordered_fence_at(now), safe_at()});
   const std::optional<Turns> own = turns(pool);
   const Duration delay = view_.config.policy.fence_delay;
@@ -227,7 +228,7 @@ Instant FenceRules::safe_at() const {
     const FenceTiming theirs = view_.partner.contact().get()->partner;
     due = std::max(due, *until + theirs.wait + theirs.acting + kSplitMargin);
   }
-  if (const auto until = view_.partner.pending_power_off().until()) due = std::max(due, *until + kSplitMargin);
+  if (const auto until = view_.partner.incoming_power_off().until()) due = std::max(due, *until + kSplitMargin);
   return due;
 }
 

@@ -41,6 +41,8 @@ class FenceRules {
   // This node's turns to fence. Empty if the fence is forced or requested, or the partner cannot be about to fence too.
   [[nodiscard]] std::optional<Turns> turns(PoolIndex pool) const;
   [[nodiscard]] Instant automatic_fence_at() const;
+  // When a fence that the partner may have begun out of turn, or in an earlier split, would have ended.
+  [[nodiscard]] Instant safe_at() const;
   [[nodiscard]] TieBreak tie_break() const;
   // This node may want to fence, and the partner may be taking turns by the timing that it last heard.
   [[nodiscard]] bool turns_fixed() const;
@@ -65,8 +67,6 @@ class FenceRules {
   [[nodiscard]] Instant turns_since() const;
   [[nodiscard]] Instant ordered_fence_at(Instant now) const;
   [[nodiscard]] Instant claimed_fence_at(PoolIndex pool) const;
-  // When a fence that the partner may have begun out of turn, or in an earlier split, would have ended.
-  [[nodiscard]] Instant safe_at() const;
   // The start of the extra turn that this node has because the partner shows no life on the disks.
   [[nodiscard]] std::optional<Instant> extra_turn_at() const;
 

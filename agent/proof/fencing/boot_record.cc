@@ -50,7 +50,8 @@ struct MemoryLayout {
   static constexpr std::uint16_t kProof = 8;
   static constexpr std::uint16_t kWaivesLease = 16;
   static constexpr std::uint16_t kVouchesForCopies = 32;
-  static constexpr std::uint16_t kPowerOffPending = 64;  // since 0.6.0
+  static constexpr std::uint16_t kPowerOffIncoming = 64;  // since 0.6.0, as is the next
+  static constexpr std::uint16_t kPowerOffOutgoing = 128;
 
   std::uint16_t version = 1;
   std::uint16_t flags = 0;
@@ -115,7 +116,8 @@ std::expected<BootMemory, std::string> BootRecord::load() const {
     return damaged(path_);
   BootMemory memory;
   if (layout->boot != boot_) return memory;
-  memory.power_off_pending = layout->has(MemoryLayout::kPowerOffPending);
+  memory.power_off_incoming = layout->has(MemoryLayout::kPowerOffIncoming);
+  memory.power_off_outgoing = layout->has(MemoryLayout::kPowerOffOutgoing);
   if (layout->has(MemoryLayout::kContact)) {
     memory.contact = contact_of(layout->turns, layout->partner_boot, layout->has(MemoryLayout::kContactEnded),
                                 layout->has(MemoryLayout::kOwnLinkDown));
@@ -136,7 +138,8 @@ std::expected<BootMemory, std::string> BootRecord::load() const {
 
 std::expected<void, std::string> BootRecord::save(const BootMemory& memory) const {
   MemoryLayout layout{.boot = boot_};
-  layout.set(MemoryLayout::kPowerOffPending, memory.power_off_pending);
+  layout.set(MemoryLayout::kPowerOffIncoming, memory.power_off_incoming);
+  layout.set(MemoryLayout::kPowerOffOutgoing, memory.power_off_outgoing);
   if (const std::optional<Contact>& contact = memory.contact) {
     layout.set(MemoryLayout::kContact, true);
     layout.set(MemoryLayout::kContactEnded, contact->ended_at.has_value());

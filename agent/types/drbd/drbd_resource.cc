@@ -73,12 +73,13 @@ void DrbdResource::on_event(const DrbdEvent& event) {
 
 void DrbdResource::on_events_missed() {
   ++connections_;
-  partner_disk_.on_events_missed();
+  partner_disk_.forget();
 }
 
 void DrbdResource::refresh(Instant now, std::string_view proc_drbd, CopyState partner, bool hands_off) {
   const DrbdState before = std::exchange(state_, parse_drbd_state(proc_drbd, config_.minor));
   hands_off_ = hands_off;
+  if (state_.primary && state_.has_data() && !state_.linked && !state_.suspended) partner_disk_.forget();
   const bool partner_changed = std::exchange(partner_copy_, partner) != partner;
   if (partner_changed || !reported_ || state_.diskless() != before.diskless()) connecting_until_ = now + kTimeToConnect;
   if (state_.linked) connecting_until_ = {};

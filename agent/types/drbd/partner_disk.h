@@ -18,7 +18,8 @@ class PartnerDisk {
     }
     if (!event.peer_disk.empty() && event.peer_disk != "DUnknown") up_to_date_ = event.peer_disk == "UpToDate";
   }
-  void on_events_missed() { up_to_date_ = false; }
+  // Events were missed, or `drbdadm resume-io` has let this node write without telling DRBD about the partner.
+  void forget() { up_to_date_ = false; }
 
   // It has every write, and this node's disk is unusable. The second part shows that no earlier event is still unread.
   [[nodiscard]] bool has_only_copy() const { return up_to_date_ && own_unusable_; }

@@ -20,8 +20,8 @@ class HangWatch {
 
   // A signal or a debugger has stopped it.
   [[nodiscard]] bool is_stopped() const;
-  // Call if the request is unanswered after kHangTime. False if the daemon has run since, or may be waiting for a CPU,
-  // a disk or another service, also through a lock that another process of this server holds.
+  // Call if the request is unanswered after kHangTime. False if the daemon has run since, or waits for a CPU, a disk
+  // or another service. Its wait for a lock is excused while any process of this server runs or waits for a disk.
   [[nodiscard]] bool hangs() const;
 
  private:

@@ -44,10 +44,10 @@ TEST_F(SavedMemory, LastsUntilTheBootEnds) {
   EXPECT_EQ(record_.load().value(), BootMemory{});
 }
 
-TEST_F(SavedMemory, KeepsAPendingPowerOffInOneFlag) {
-  memory_.power_off_pending = true;
+TEST_F(SavedMemory, KeepsPendingPowerOffsInFlags) {
+  memory_.power_off_incoming = memory_.power_off_outgoing = true;
   ASSERT_TRUE(record_.save(memory_));
-  EXPECT_EQ(hex(0, 4), "01005f00");
+  EXPECT_EQ(hex(0, 4), "0100df00");
   EXPECT_EQ(record_.load().value(), memory_);
 }
 

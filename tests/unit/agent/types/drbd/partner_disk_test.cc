@@ -35,7 +35,7 @@ TEST(PartnerDisk, MayHaveMissedWritesAfterAnyOtherState) {
 
 TEST(PartnerDisk, IsUnknownAfterMissedEvents) {
   PartnerDisk disk = after({own("Diskless"), peer("DUnknown")});
-  disk.on_events_missed();
+  disk.forget();
   EXPECT_FALSE(disk.has_only_copy());
 }
 
