@@ -177,13 +177,14 @@ TEST_F(AForecast, of_a_storage_that_stands_still_follows_the_rule) {
 
 TEST_F(AForecast, has_the_arithmetic_of_a_takeover) {
   const auto steps = takeover_timeline(config_);
-  ASSERT_EQ(steps.size(), 6U);
+  ASSERT_EQ(steps.size(), 7U);
   EXPECT_EQ(steps[0].at_most, milliseconds(40));
   EXPECT_EQ(steps[1].at_most, milliseconds(25));
   EXPECT_FALSE(steps[2].at_most);
   EXPECT_EQ(steps[3].at_most, milliseconds(3975));
-  EXPECT_EQ(steps[4].at_most, 3 * seconds(61) + 2 * seconds(2)) << "a delay, status, off, status";
-  EXPECT_EQ(steps[5].at_most, seconds(120));
+  EXPECT_EQ(steps[4].at_most, seconds(25)) << "the partner's turn, less the delay";
+  EXPECT_EQ(steps[5].at_most, 3 * seconds(61) + 2 * seconds(2)) << "a delay, status, off, status";
+  EXPECT_EQ(steps[6].at_most, seconds(120));
 }
 
 // Where a disk is one of the channels, it is the slowest to fall silent.
