@@ -212,7 +212,8 @@ Instant FenceRules::claimed_fence_at(PoolIndex pool) const {
   // After the client network recovers, wait: a link's carrier returns before its traffic does.
   due = std::max(due, view_.network.reconnected_at(pool) + view_.partner.silence_timeout());
   // The partner is probably rebooting. Delay the fence, because its next boot ID will prove that it has stopped.
-  if (view_.partner.proof().is_from(ProofSource::shutdown) && view_.pools[pool].claims())
+  const bool unserved = view_.pools[pool].claims() || view_.pools[pool].in(PoolState::starting);
+  if (view_.partner.proof().is_from(ProofSource::shutdown) && unserved)
     due = std::max(due, view_.partner.silence().turns_since() + view_.config.policy.reboot_silent);
   return due;
 }
