@@ -147,7 +147,8 @@ void PartnerTracker::prove_by_boot(Instant now) {
     proof_.take({ProofSource::reboot, ProofScope::pools, now, text}, sighting_->when);
 }
 
-// A node that shuts down takes no pool, so its last status is as good as its consent.
+// A node that shuts down takes no pool, so its last status is as good as its consent. That ends with any later sign
+// of its return.
 void PartnerTracker::prove_by_shutdown(Instant now) {
   if (!went_down_ || verdict() != Verdict::unreachable || !view() || !view()->leaving || proven_down()) return;
   const auto has_left = [](const PartnerPool& pool) {
@@ -156,7 +157,8 @@ void PartnerTracker::prove_by_shutdown(Instant now) {
     return idle && !pool.in_use && pool.claim == Epoch();
   };
   if (std::ranges::all_of(view()->pools, has_left) && view()->unknown_pool.empty())
-    proof_.take({ProofSource::shutdown, ProofScope::pools, now, msg::shutdown_proof()}, now);
+    proof_.take({ProofSource::shutdown, ProofScope::pools, now, msg::shutdown_proof()},
+                std::max(assessment_.since, heard_at_));
 }
 
 void PartnerTracker::update(Instant now) {
