@@ -1,6 +1,7 @@
 #include "agent/core/view/disk_signs.h"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <utility>
 
@@ -142,6 +143,8 @@ void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
   writes_wait_ = writes_wait;
   if (!watch_) tested_ &= reserved_pools_in_service();
   testing_ &= reserved_pools_in_service();
+  if (std::popcount(reserved_pools_in_service()) == std::ranges::count_if(config_.pools, &PoolPlan::reserves_disks))
+    had_all_disks_at_ = now;
   follow_silence(now, resumed);
   if (wants_to_give() && giving_.begin(now)) {
     testing_ = reserved_pools_in_service();
@@ -209,7 +212,10 @@ bool DiskSigns::undecided() const {
 bool DiskSigns::refutes(const DownProof& proof) const {
   if (!watch_) return false;
   const bool has_disks = watch_->reading && watch_->reading->count && watch_->read_at > proof.at;
-  return watch_->signed_after > proof.at || (proof.source == ProofSource::reservation && has_disks);
+  // A partner that is off keeps its reservations, but cannot get back those that this node has taken since.
+  const bool taken_since = proof.source == ProofSource::reservation ||
+                           (had_all_disks_at_ > proof.at && watch_->read_at >= had_all_disks_at_);
+  return watch_->signed_after > proof.at || (taken_since && has_disks);
 }
 
 // Since an earlier proof, the partner may have booted alone and taken the disks. If this node is alone, the partner may

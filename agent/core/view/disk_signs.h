@@ -119,6 +119,7 @@ class DiskSigns {
   std::uint32_t testing_ = 0;  // a bit for each pool that the pending GiveSign tests
   std::uint32_t tested_ = 0;
   bool agreed_ = false;
+  std::optional<Instant> had_all_disks_at_;  // when this node last served every reserved pool
   Instant disagreed_at_ = Instant::min();
   std::optional<Watch> watch_;
 };
