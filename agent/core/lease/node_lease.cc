@@ -92,6 +92,8 @@ void NodeLease::follow_revocation(Instant now) {
       partner_.proof().on_return(now);
     }
     if (view_.copies.held(i)) cover_again(now, i);
+    // A restarted hapaird inherits no deadline if its copies needed no lease, but held writes now block the stop.
+    if (view_.copies.held(i) && covered(i) && !watchdog_deadline()) until_ = now;
     if (!view_.pools[i].held_here()) store_.give_up(i);
   }
   if (!revoked() || !has_given_up_all()) return;
