@@ -306,8 +306,8 @@ TEST_F(AForecastWithPoison, leaves_a_death_to_the_devices_behind_it) {
   expect_text("poison-and-device");
   // Of a partner that died its rail is given up within the operation's deadline; each round, and what is between them.
   const auto steps = takeover_timeline(config_);
-  ASSERT_EQ(steps.size(), 6U);
-  EXPECT_EQ(steps[4].at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 3 * seconds(20)) + 2 * seconds(2));
+  ASSERT_EQ(steps.size(), 7U);
+  EXPECT_EQ(steps[5].at_most, 3 * (seconds(1) + milliseconds(50) + seconds(1) + 3 * seconds(20)) + 2 * seconds(2));
 }
 
 TEST_F(AForecast, StatesTheShortestToleranceAndWhatLimitsIt) {
