@@ -4,6 +4,7 @@ usage: fence_rules_test.py BUILD_FOLDER [TEST...]"""
 
 import json
 import signal
+import struct
 import sys
 import threading
 import unittest
@@ -118,6 +119,7 @@ class Nodes(fencing_test.Pair):
         self.assertEqual(disturbances.fenced(self.world, since_ns), [])
         self.wait("the round ends", lambda: "fencing was not confirmed" in self.status("alpha").get("reason", ""))
         self.set_device("alpha", {"type": "ipmi", "options": bmc.options_for("beta", "ipmi")})
+        self.assertEqual(self.hapair("alpha", "fence", "accept").returncode, 0)
         self.wait_served("pool-b", "alpha")
         self.assert_safe()
 
@@ -214,7 +216,10 @@ class Nodes(fencing_test.Pair):
         self.assertEqual(disturbances.fenced(self.world, since_ns), ["beta"])
         self.assertIn("power: running", [json.loads(line)["text"] for line in logged[0].splitlines()])
         stored = Path(self.world.layout.node("alpha", "var/lib/hapair/fence-trust"))
-        self.wait("the time is stored", lambda: int.from_bytes(stored.read_bytes()[50:52], "little") >= 1300)
+
+        def longest_off_10ms():
+            return max(off for off, in struct.iter_unpack("<34xH", stored.read_bytes()[16:-4]) if off < 2000)
+        self.wait("the time is stored", lambda: longest_off_10ms() >= 1300)
         self.assert_safe()
 
     def test_a_drill_measures_the_slow_bmc_of_a_partner_without_a_pool(self):
