@@ -1,8 +1,8 @@
 #include "agent/core/view/disk_signs.h"
 
 #include <algorithm>
-#include <bit>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include "agent/core/messages/fence_messages.h"
@@ -143,8 +143,6 @@ void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
   writes_wait_ = writes_wait;
   if (!watch_) tested_ &= reserved_pools_in_service();
   testing_ &= reserved_pools_in_service();
-  if (std::popcount(reserved_pools_in_service()) == std::ranges::count_if(config_.pools, &PoolPlan::reserves_disks))
-    had_all_disks_at_ = now;
   follow_silence(now, resumed);
   if (wants_to_give() && giving_.begin(now)) {
     testing_ = reserved_pools_in_service();
@@ -212,10 +210,13 @@ bool DiskSigns::undecided() const {
 bool DiskSigns::refutes(const DownProof& proof) const {
   if (!watch_) return false;
   const bool has_disks = watch_->reading && watch_->reading->count && watch_->read_at > proof.at;
-  // A partner that is off keeps its reservations, but cannot get back those that this node has taken since.
-  const bool taken_since = proof.source == ProofSource::reservation ||
-                           (had_all_disks_at_ > proof.at && watch_->read_at >= had_all_disks_at_);
-  return watch_->signed_after > proof.at || (taken_since && has_disks);
+  // A partner that is off keeps its reservations. So does one that has booted, taken the disks and hung, and only a new
+  // proof tells the two apart.
+  const bool needs_new_proof = std::ranges::any_of(std::views::iota(PoolIndex{0}, pools_.size()), [&](PoolIndex pool) {
+    return config_.pools[pool].reserves_disks && pools_[pool].claims() && !is_recent(proof, pools_[pool].since());
+  });
+  return watch_->signed_after > proof.at ||
+         (has_disks && (proof.source == ProofSource::reservation || needs_new_proof));
 }
 
 // Since an earlier proof, the partner may have booted alone and taken the disks. If this node is alone, the partner may
@@ -225,8 +226,7 @@ bool DiskSigns::confirms(const DownProof& proof, Instant claimed_at) const {
   const bool readable = watch_->reading && watch_->reading->reach != SignsRead::Reach::none;
   if (proof.source == ProofSource::reservation && partner_.contact().alone())
     return readable && watch_->read_at >= proof.at + config_.policy.silence;
-  return proof.at >= claimed_at - config_.policy.silence ||
-         (readable && !watch_->partner_lives && watched_long_enough());
+  return is_recent(proof, claimed_at) || (readable && !watch_->partner_lives && watched_long_enough());
 }
 
 bool DiskSigns::quiet_for(Duration time) const {

@@ -95,6 +95,9 @@ class DiskSigns {
 
   [[nodiscard]] bool enabled() const;
   [[nodiscard]] bool reserves() const;
+  [[nodiscard]] bool is_recent(const DownProof& proof, Instant claimed_at) const {
+    return proof.at >= claimed_at - config_.policy.silence;
+  }
   [[nodiscard]] bool troubled() const;
   [[nodiscard]] bool withholds_signs() const;
   [[nodiscard]] bool watched_long_enough() const;
@@ -119,7 +122,6 @@ class DiskSigns {
   std::uint32_t testing_ = 0;  // a bit for each pool that the pending GiveSign tests
   std::uint32_t tested_ = 0;
   bool agreed_ = false;
-  std::optional<Instant> had_all_disks_at_;  // when this node last served every reserved pool
   Instant disagreed_at_ = Instant::min();
   std::optional<Watch> watch_;
 };
