@@ -134,6 +134,10 @@ bool StopRecovery::handed_over(PoolIndex pool) const {
 }
 
 void StopRecovery::escalate(Instant now) {
+  if (reset_at_ && now >= *reset_at_) {
+    reset_at_.reset();
+    out_.send(ResetNode{});
+  }
   // A poison order is part of the fence that this node asked for. The request must outlast it, or the partner would
   // cancel its round before the next device.
   const bool being_fenced =
@@ -153,6 +157,7 @@ void StopRecovery::escalate(Instant now) {
   if (stuck.empty()) {
     if (std::exchange(evacuation_, {}).active()) out_.log(now, decision_, msg::EvacuationCancelled{});
     if (view_.lifecycle.shutting_down()) evacuation_.abandoned = abandoned();
+    reset_at_.reset();
     return basis_.reset_at(std::nullopt);
   }
   if (!evacuation_.active()) {
@@ -171,7 +176,10 @@ void StopRecovery::complete(Instant now) {
   const bool fenced = std::ranges::any_of(evacuation_.stuck, [this](PoolIndex pool) { return partner_fences(pool); });
   const Duration wait = fenced ? view_.config.policy.fence_wait : Duration{};
   if (basis_.has_watchdog()) basis_.reset_at(now + wait);
-  out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait});
+  const auto may_reset = [this](PoolIndex pool) { return view_.config.pools[pool].may_reset_node; };
+  if (fenced && !basis_.has_tested_watchdog() && std::ranges::any_of(evacuation_.stuck, may_reset))
+    reset_at_ = now + wait;
+  out_.log(now, decision_, msg::EvacuationComplete{fenced, basis_.has_watchdog(), wait, reset_at_.has_value()});
   if (!fenced && !basis_.has_tested_watchdog()) out_.send(ResetNode{});
 }
 
@@ -183,6 +191,7 @@ bool StopRecovery::delays_exit() const {
 }
 
 void StopRecovery::add_wakeups(Wakeup& wakeup) const {
+  wakeup.at(reset_at_);
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (const std::optional<Step> step = next_step(i)) wakeup.if_ahead(step->at);
   }

@@ -1,6 +1,5 @@
 // Recovers from a stop that failed. The stop is retried. If it fails again, a planned move is rolled back, and any
-// other stop escalates: this node hands over its other pools, and is then fenced by the partner or reset by its
-// watchdog.
+// other stop escalates: this node hands over its other pools, and is then fenced by the partner or reset.
 #pragma once
 
 #include <optional>
@@ -51,6 +50,7 @@ class StopRecovery {
   ResetLimit& resets_;
   PoolDriver& driver_;
   std::uint64_t decision_ = 0;
+  std::optional<Instant> reset_at_;  // in place of a tested watchdog, if the partner's fence does not come
 };
 
 }  // namespace hapair::agent

@@ -26,8 +26,9 @@ Message EvacuationComplete::render(const Names& names) const {
   std::string text = partner_fences ? fmt::format("asking {} to fence this node", names.partner)
                      : has_watchdog ? std::string("the watchdog is no longer fed, and will reset this node")
                                     : std::string("resetting this node");
-  if (partner_fences && has_watchdog)
-    text += fmt::format("; the watchdog resets it if that has not happened in {:.0f} s", ms_of(wait) / 1000);
+  if (partner_fences && (has_watchdog || resets_itself))
+    text += fmt::format("; {} if that has not happened in {:.0f} s",
+                        has_watchdog ? "the watchdog resets it" : "it resets itself", ms_of(wait) / 1000);
   return {Severity::error, "evacuation-complete", text};
 }
 

@@ -24,6 +24,7 @@ struct EvacuationComplete {
   bool partner_fences = false;
   bool has_watchdog = false;
   Duration wait{};
+  bool resets_itself = false;  // after `wait`
   [[nodiscard]] Message render(const Names& names) const;
 };
 

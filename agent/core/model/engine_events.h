@@ -42,7 +42,7 @@ struct PoolPlan {
   bool reserves_disks = false;     // a failure may then mean that the partner has preempted this node
   std::uint16_t digest = 0;        // hash of the settings that both nodes must share
   std::uint16_t usage_digest = 0;  // hash of its disks and addresses; never 0 in a daemon
-  bool may_reset_node = false;     // a failed stop after losing the disks may reset the node without a watchdog
+  bool may_reset_node = false;     // a failed stop may reset the node without a watchdog
   bool has_storage = false;        // CheckStorage applies to it
   bool replicated = false;         // each node has its own copy of the data; see CopySeen
   FullDigests full_digests{};
