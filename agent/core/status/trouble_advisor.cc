@@ -9,6 +9,7 @@
 #include "agent/core/messages/fence_messages.h"
 #include "agent/core/model/partner_view.h"
 #include "agent/core/model/transitions.h"
+#include "agent/core/status/fence_advisor.h"
 #include "agent/core/status/node_status.h"
 
 namespace hapair::agent {
@@ -83,6 +84,7 @@ NodeReason failure_reason(const EngineState& view, PoolRange pools) {
     const PoolMachine& pool = view.pools[i];
     if (NodeReason reason = resource_trouble(view, i); !reason.empty()) return reason;
     if (!pool.in(PoolState::failed) && !pool.failed_here()) continue;
+    if (pool.in(PoolState::fencing) && last_fence_failed(view)) continue;  // its retry waits for a proof
     const std::string failure = pool.failure();
     return with_next_step(
         view, i,

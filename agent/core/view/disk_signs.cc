@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ranges>
 #include <utility>
 
 #include "agent/core/messages/fence_messages.h"
@@ -210,13 +209,14 @@ bool DiskSigns::undecided() const {
 bool DiskSigns::refutes(const DownProof& proof) const {
   if (!watch_) return false;
   const bool has_disks = watch_->reading && watch_->reading->count && watch_->read_at > proof.at;
-  // A partner that is off keeps its reservations. So does one that has booted, taken the disks and hung, and only a new
-  // proof tells the two apart.
-  const bool needs_new_proof = std::ranges::any_of(std::views::iota(PoolIndex{0}, pools_.size()), [&](PoolIndex pool) {
-    return config_.pools[pool].reserves_disks && pools_[pool].claims() && !is_recent(proof, pools_[pool].since());
-  });
-  return watch_->signed_after > proof.at ||
-         (has_disks && (proof.source == ProofSource::reservation || needs_new_proof));
+  return watch_->signed_after > proof.at || (proof.source == ProofSource::reservation && has_disks);
+}
+
+// A partner that is off keeps its reservations. So does one that has booted, taken the disks and hung, and only a new
+// proof tells the two apart.
+bool DiskSigns::doubts(const DownProof& proof, PoolIndex pool) const {
+  return config_.pools[pool].reserves_disks && pools_[pool].claims() && !is_recent(proof, pools_[pool].since()) &&
+         watch_ && watch_->reading && watch_->reading->count;
 }
 
 // Since an earlier proof, the partner may have booted alone and taken the disks. If this node is alone, the partner may

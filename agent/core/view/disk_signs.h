@@ -50,6 +50,8 @@ class DiskSigns {
   [[nodiscard]] bool still_reading(Instant now) const;
   // Whether the readings show that the partner has the reserved disks despite the proof.
   [[nodiscard]] bool refutes(const DownProof& proof) const;
+  // Whether the claim of this pool needs a newer proof.
+  [[nodiscard]] bool doubts(const DownProof& proof, PoolIndex pool) const;
   // Whether a reserved pool that was claimed at that time may be started on the proof.
   [[nodiscard]] bool confirms(const DownProof& proof, Instant claimed_at) const;
   // Every reserved disk was read for so long, and none has changed.

@@ -85,7 +85,7 @@ const DownProof* EngineState::proof_for(PoolIndex pool) const {
   const StoredProof& proof = partner.proof();
   const bool copy_left = proof.is_from(ProofSource::shutdown) && copies.replicated(pool) &&
                          copies.own(pool).state != CopyState::sole && !witness.available(pool);
-  if (!proof.covers(pool) || copy_left) return nullptr;
+  if (!proof.covers(pool) || copy_left || signs.doubts(*proof.get(), pool)) return nullptr;
   // The partner may have returned unseen, or without the pair's key. A proof that was made since still counts.
   const heartbeat::Verdict verdict = partner.verdict();
   const bool blind = verdict == heartbeat::Verdict::unknown || verdict == heartbeat::Verdict::unproven;
