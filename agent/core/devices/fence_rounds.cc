@@ -120,6 +120,7 @@ std::optional<std::size_t> FenceRounds::take_answer(Instant now, Round& round, c
   out_.emplace_back(
       FenceStep{FenceStep::Kind::answered, plan.name, poison, answer.result, answer.reason, now - attempt.began_at()});
   FenceReport& report = round.report;
+  report.power_touched |= answer.result != FenceResult::failed && !poison && ends_node(plan.status);
   std::size_t next = attempt.device() + 1;
   const auto in_level = [&] { return next < devices_.size() && devices_[next]->plan().level == plan.level; };
   if (answer.result == FenceResult::confirmed) {

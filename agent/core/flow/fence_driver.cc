@@ -202,9 +202,9 @@ void FenceDriver::end_round(Instant now, const FenceReport& report) {
   using Outcome = FenceCoordinator::Outcome;
   const std::vector<PoolIndex> claims = claims_written_by(view_.pools, fence_.began_at());
   const Outcome outcome = fence_.on_result(now, report.result, view_.config.policy);
-  const bool left_power_alone = report.result == FenceResult::failed || report.by_partner || only_disks_ ||
-                                (report.result == FenceResult::confirmed && report.by_disks);
-  if (left_power_alone) partner_.outgoing_power_off().on_power_untouched();
+  const bool left_power_alone =
+      report.result == FenceResult::failed || report.by_partner || report.by_disks || only_disks_;
+  if (left_power_alone && !report.power_touched) partner_.outgoing_power_off().on_power_untouched();
   if (outcome == Outcome::cancelled && report.result == FenceResult::failed) {
     return out_.log(now, partner_.decision(), msg::FenceCancelled{});
   }

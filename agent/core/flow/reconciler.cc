@@ -101,8 +101,8 @@ bool Reconciler::follow_stop(Instant now, PoolIndex pool) {
 bool Reconciler::follow_shutdown(Instant now, PoolIndex pool) {
   if (!view_.lifecycle.shutting_down()) return false;
   // Do not hand a pool to a partner that a pending fence may still power off.
-  const bool keeps = view_.pools[pool].in(PoolState::serving, PoolState::starting) && view_.fence.in_flight() &&
-                     view_.partner.responds();
+  const bool keeps = view_.pools[pool].in(PoolState::serving, PoolState::starting) &&
+                     view_.may_switch_off_partner(view_.fence) && view_.partner.responds();
   if (view_.pools[pool].awaits_retry() && !view_.inhibitions.hands_over(pool)) return false;
   return !keeps && driver_.fire(now, pool, PoolEvent::shutdown);
 }

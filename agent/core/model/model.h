@@ -97,6 +97,7 @@ struct FenceReport {
   bool by_disks = false;        // only its disks were taken, so it may still run
   bool by_query = false;        // the power was off already; nothing was switched
   bool by_reservation = false;  // with by_disks: only its reserved disks were taken
+  bool power_touched = false;   // a power device may have been told to switch, whichever level has answered last
 };
 
 // The highest valid epoch. It leaves room for additions without overflow.

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/node/directive_set.h"
@@ -30,6 +31,10 @@ struct PairState {
 
   [[nodiscard]] bool partner_can_take(PoolIndex pool) const {
     return partner.can_take(pool) && copies.partner_eligible(pool);
+  }
+  // A round is in flight, or has ended before its power-off took effect.
+  [[nodiscard]] bool may_switch_off_partner(const FenceCoordinator& fence) const {
+    return fence.in_flight() || partner.outgoing_power_off().until() > lifecycle.last_step();
   }
   [[nodiscard]] bool partner_serves(PoolIndex pool) const {
     return partner.responds() && partner.pool(pool) != nullptr && partner.pool(pool)->state == PoolState::serving;

@@ -91,8 +91,8 @@ bool PlannedMoves::still_wanted(Instant now, PoolIndex pool, const Move& move) {
     return due && now >= *due;
   }
   const PartnerPool* theirs = view_.partner.pool(pool);
-  return theirs != nullptr && wants_pool(*theirs) && view_.partner.responds() && !fence_.in_flight() &&
-         view_.copies.partner_eligible(pool);
+  return theirs != nullptr && wants_pool(*theirs) && view_.partner.responds() &&
+         !view_.may_switch_off_partner(fence_) && view_.copies.partner_eligible(pool);
 }
 
 // An operator who says where the pools belong gets an attempt, whatever has failed before.
@@ -161,7 +161,9 @@ bool PlannedMoves::grant_request(PoolIndex pool, bool wanted, std::uint64_t deci
   entry.rolled_back &= wants_pool(*view_.partner.pool(pool));
   if (!wanted || !view_.pools[pool].in(PoolState::serving)) return wanted;
   const bool being_vetted = entry.pending && (entry.pending->ignore_vetoes || !ignore_vetoes);
-  if (being_vetted || request_vetoed(pool) || fence_.in_flight() || !view_.copies.partner_eligible(pool)) return false;
+  if (being_vetted || request_vetoed(pool) || view_.may_switch_off_partner(fence_) ||
+      !view_.copies.partner_eligible(pool))
+    return false;
   if (vet(pool, {PoolEvent::partner_wants, decision, ignore_vetoes})) return true;
   out_.use_decision(decision);
   return false;
@@ -180,8 +182,8 @@ std::optional<Instant> PlannedMoves::network_move_at(PoolIndex pool) const {
 
 bool PlannedMoves::can_fail_over(PoolIndex pool) const {
   if (!view_.pools[pool].in(PoolState::serving) || !view_.config.policy.automatic_takeover ||
-      view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() || fence_.in_flight() ||
-      !view_.partner_can_take(pool) || view_.partner.view()->no_takeover) {
+      view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() ||
+      view_.may_switch_off_partner(fence_) || !view_.partner_can_take(pool) || view_.partner.view()->no_takeover) {
     return false;
   }
   const PartnerPool& theirs = *view_.partner.pool(pool);
@@ -263,8 +265,8 @@ std::optional<Instant> PlannedMoves::giveback_at(PoolIndex pool) const {
   const bool standby = view_.inhibitions.in_standby();
   const bool goes_home = belongs_on_partner(pool) && !entry.limit_reached;
   if (!(standby || goes_home) || view_.inhibitions.in_maintenance(pool) || view_.lifecycle.shutting_down() ||
-      fence_.in_flight() || view_.partner.verdict() != heartbeat::Verdict::alive || !view_.partner.ready() ||
-      view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
+      view_.may_switch_off_partner(fence_) || view_.partner.verdict() != heartbeat::Verdict::alive ||
+      !view_.partner.ready() || view_.partner.configuration_differs(pool) || !view_.copies.partner_eligible(pool)) {
     return std::nullopt;
   }
   if (const PartnerPool& theirs = *view_.partner.pool(pool); theirs.failed_there ||
@@ -301,7 +303,7 @@ std::optional<Refused> PlannedMoves::giveback_refusal(PoolIndex pool, bool ignor
   if (view_.inhibitions.stopped(pool)) return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_stopped});
   if (view_.inhibitions.directed(pool, Directive::kMaintenance))
     return out_.render(pool, msg::Obstructed{msg::Obstacle::pool_in_maintenance});
-  if (fence_.in_flight()) return out_.render(pool, msg::FenceInFlight{});
+  if (view_.may_switch_off_partner(fence_)) return out_.render(pool, msg::FenceInFlight{});
   if (!view_.partner.can_take())
     return out_.render(pool,
                        msg::PartnerCannotTake{view_.partner.verdict(), view_.partner.one_way(), view_.partner.view()});
