@@ -240,7 +240,8 @@ class SlowNodes(fencing_test.Pair):
         for node in NODES:
             troubles.hide_disk(self.nodes[node], POOL_A)
         troubles.shut_down_file_system(self.nodes["alpha"], POOL_A)
-        self.wait_event("beta", "resource-failed", since, count=2)
+        self.wait_event("beta", "resource-failed", since)
+        self.wait("beta has given the start up", lambda: self.status("beta")["pools"][0]["state"] != "stopping")
         troubles.repair(self.nodes["beta"])
         self.wait_served("pool-a", "beta")
         self.assertEqual(disturbances.fenced(self.world, since), [])
