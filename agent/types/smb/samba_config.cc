@@ -121,7 +121,7 @@ std::expected<std::string, std::string> samba_config(const Settings& settings, c
       if (!server.include.empty()) text += "[" + share.name + "]\navailable = no\n";
     } else {
       // Samba disables a share that the included file has extended, because that section has no path.
-      text += share_section(share, directory) + caching_settings(server, share) + access.of_own_share(share) +
+      text += share_section(share, directory) + access.of_own_share(share) +
               (server.include.empty() ? "" : "available = yes\n");
     }
   }

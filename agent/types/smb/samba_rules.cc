@@ -74,20 +74,6 @@ std::string required_settings(const SmbServer& server) {
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
 }
 
-// Nobody can cache a write to a share that nobody can write. No other share may reach its files, because Linux keeps
-// its read cache through a move. The kernel recalls an oplock when a program on the node opens the file.
-std::string caching_settings(const SmbServer& server, const SmbShare& share) {
-  // A reload keeps a setting that is left out.
-  if (!server.include.empty() || server.persistent_handles) return server.durable ? "oplocks = no\n" : "";
-  const auto can_write_it = [&share](const SmbShare& other) {
-    return (!other.read_only || !other.writers.empty()) &&
-           (lies_in("/" + share.folder, "/" + other.folder) || lies_in("/" + other.folder, "/" + share.folder));
-  };
-  const bool caches_reads = server.durable && std::ranges::none_of(server.shares, can_write_it);
-  return fmt::format("oplocks = {}\nkernel oplocks = {}\n", caches_reads || !server.durable ? "yes" : "no",
-                     caches_reads ? "yes" : "no");
-}
-
 // Samba forgets a share's "module:option" settings when its section is opened again, so they are repeated.
 IncludeOverrides overrides_of_include(const SmbServer& server, const SmbInclude& include, const SambaAccess& access) {
   IncludeOverrides overrides;

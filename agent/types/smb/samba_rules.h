@@ -9,8 +9,6 @@ namespace hapair::files {
 
 // For the section [global], before any included file.
 std::string required_settings(const SmbServer& server);
-// For a share of `server.shares`.
-std::string caching_settings(const SmbServer& server, const SmbShare& share);
 
 struct SmbInclude {
   std::string text;

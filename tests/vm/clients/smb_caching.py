@@ -1,36 +1,23 @@
-"""A Linux client's cached reads of a share that nobody can write."""
+"""A Linux client that keeps a file of a read-only share open sees what the node writes, also after a move."""
 
-import re
-import statistics
+from driver import LONG_S, wait
 
-from driver import LONG_S, expect, wait
-from vm.clients.client_suites import WORKLOADS, plain_samba
-
-# Keeps the file open, and copies its first bytes whenever it is asked to.
+# Keeps the file open, and copies its first bytes twice a second.
 READER = b"""import os, time
 file = os.open("/mnt/forms/file", os.O_RDONLY)
 while True:
-    with open("/root/read.new", "wb") as copy:
-        copy.write(os.pread(file, 3, 0))
-    os.rename("/root/read.new", "/root/read")
     time.sleep(0.5)
+    try:
+        first = os.pread(file, 3, 0)
+    except BlockingIOError:  # Linux is reconnecting
+        continue
+    with open("/root/read.new", "wb") as copy:
+        copy.write(first)
+    os.rename("/root/read.new", "/root/read")
 """
 
 
-def mount(client, server, share):
-    client.must(f"mkdir /mnt/{share}; PASSWD=secret mount -t cifs {server}/{share} /mnt/{share} -o user=alice,hard",
-                LONG_S)
-
-
-def show_read_times(client, trials):
-    for share in ("forms", "plain"):
-        said = client.must("; ".join([WORKLOADS["512 reads of 4 KiB"].format(f"/mnt/{share}/file")] * trials), LONG_S)
-        times = [float(seconds) * 1000 for seconds in re.findall(r"copied, (\S+) s", said)]
-        print(f"{share}: 512 reads of 4 KiB take {min(times):.0f} / {statistics.median(times):.0f} / "
-              f"{max(times):.0f} ms (min / median / max, n = {trials})")
-
-
-def check_caching(pair, pool, trials):
+def check_caching(pair, pool):
     client = pair.lab.client
 
     def write(text):
@@ -39,18 +26,13 @@ def check_caching(pair, pool, trials):
 
     owner = pair.owner(pool)
     owner.must(f"hapair share add {pool.name} 'share=forms(ro)'", LONG_S)
-    mount(client, f"//{pool.address}", "forms")
-    with plain_samba(pair, pool, plain="") as peer:
-        owner.must(f"head -c 2M /dev/zero | tee {pool.directory}/forms/file >{pool.directory}/plain/file", LONG_S)
-        mount(client, peer, "plain")
-        show_read_times(client, trials)
-        client.must("umount /mnt/plain", LONG_S)
+    owner.must(f"printf old >{pool.directory}/forms/file", LONG_S)
+    client.must(f"mkdir /mnt/forms; PASSWD=secret mount -t cifs //{pool.address}/forms /mnt/forms -o user=alice,hard",
+                LONG_S)
     client.put("/root/reader", READER)
     client.must("systemd-run --unit reader python3 /root/reader", LONG_S)
     wait("the client reads", lambda: client.run("test -s /root/read")[0] == 0)
-    expect("BATCH" in owner.must(f"hapair pool exec {pool.name} -- smbstatus --locks", LONG_S), "it has an oplock")
     write("one")
-    client.must("systemctl restart reader", LONG_S)
     pair.move(pool)
     write("two")
     client.must("systemctl stop reader; umount /mnt/forms", LONG_S)

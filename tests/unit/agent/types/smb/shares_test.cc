@@ -28,7 +28,7 @@ TEST(Shares, BecomeSectionsWithTheirOwnFolders) {
   EXPECT_TRUE(text.contains("hosts allow = 127.0.0.1 10.1.0.0/24 .example.org\nhostname lookups = yes\n"));
   EXPECT_TRUE(
       text.ends_with("[Team Files]\npath = " + folder / "a/b" +
-                     "\nread only = yes\nbrowseable = no\noplocks = no\nkernel oplocks = no\nvalid users = "
+                     "\nread only = yes\nbrowseable = no\nvalid users = "
                      "\"@LAB\\Domain Users\" \"bob\"\n"
                      "invalid users =\nread list = S-1-1-0\nwrite list = \"bob\"\nhosts allow =\nhosts deny =\n"))
       << text;
