@@ -16,7 +16,8 @@ DRBD = {"disks": "hung-disk disk", "power": "mains power-off", "hangs": "hang pa
 DRBD_WITNESS = {"power": "mains hang", "links": "witness-lost split cut-off taken-down", "join": "busy join"}
 DRBD_LAYERS = {"moves": "grow move power-off", "mains": "mains lvm-filter held-scans held-shutdown"}
 STACKS = {"nfs": "nfs", "zfs": "zfs", "files": "exports smb", "block": "iscsi nvme", "volumes": "volumes"}
-CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load smb-caching", "fencing": "fencing"}
+CLIENTS = {"suites": "libiscsi smbtorture", "moves": "locks load smb-caching", "fencing": "fencing",
+           "hangs": "hung-servers"}
 CHAOS_SEEDS = {"12": (11,), "13": (12, 13, 14, 15, 16)}  # by Debian release
 BOOT_RULES = {"cycles": "power-reset both-power-cycled", "alone": "one-alone stalled"}
 

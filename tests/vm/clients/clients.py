@@ -8,6 +8,7 @@ import time
 from driver import LONG_S, MachineError, expect, show, wait
 from vm.clients import client_suites
 from vm.clients.client_lab import ClientLab, ClientPair, Loads, StatePool, parameters
+from vm.clients.hung_servers import check_hung_servers
 from vm.clients.smb_caching import check_caching
 from vm.labs.stack_pair import SLOWEST_HEARTBEATS, Pool
 from vm.stacks.stack_story import run_in_lab
@@ -155,10 +156,11 @@ def move_times(pair, given):
 CASES = {
     "libiscsi": ([LUNS], lambda pair, _: client_suites.check_iscsi(pair, LUNS, SUITE_LUN)),
     "smbtorture": ([OFFICE, CACHING], lambda pair, _: client_suites.check_smb(*with_user(pair, OFFICE, CACHING))),
-    "smb-caching": ([OFFICE], lambda pair, given: check_caching(*with_user(pair, OFFICE), given.trials)),
+    "smb-caching": ([OFFICE], lambda pair, _: check_caching(*with_user(pair, OFFICE))),
     "locks": ([LOCKS], locks),
     "load": ([LUNS, FILES, IMAGES], load),
     "fencing": ([LUNS], fencing),
+    "hung-servers": ([FILES, OFFICE], lambda pair, given: check_hung_servers(pair, (FILES, OFFICE), given.trials)),
 }
 BENCHMARKS = {
     "smb-times": ([OFFICE], lambda pair, given: client_suites.measure_smb(*with_user(pair, OFFICE), given.trials)),
