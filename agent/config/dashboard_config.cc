@@ -15,17 +15,11 @@ using ccm::ConfigObject;
 
 constexpr std::size_t kMaxNameBytes = 64;
 
-// A name that is safe in an HTTP login and in the event log.
-bool is_user_name(const std::string& name) {
-  const auto fits = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '@';
-  };
-  return !name.empty() && name.size() <= kMaxNameBytes && std::ranges::all_of(name, fits);
-}
-
-bool is_host_name(const std::string& name) {
-  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '.'; };
-  return !name.empty() && name.size() <= 253 && std::ranges::all_of(name, fits);
+// Also finds a hash that has lost its end when it was copied. The last part has at least 32 bytes, in Base64.
+bool is_password_hash(const std::string& hash) {
+  constexpr std::size_t kDigestCharacters = 43;
+  return hash.starts_with("$argon2") && std::ranges::count(hash, '$') == 5 &&
+         hash.size() - hash.rfind('$') > kDigestCharacters;
 }
 
 void read_users(ConfigObject& dashboard, DashboardConfig& config) {
@@ -35,10 +29,15 @@ void read_users(ConfigObject& dashboard, DashboardConfig& config) {
     if (!is_user_name(name)) {
       dashboard.problems().add(where, "the name \"" + name + "\"", "at most 64 letters, digits, '-', '_', '.' and '@'");
     }
-    if (!hash.starts_with("$argon2")) {
-      dashboard.problems().add(where, "a value that is not a password hash",
+    if (!is_password_hash(hash)) {
+      dashboard.problems().add(where, "a value that is not a whole password hash",
                                "the output of hapair-dashboard --hash-password");
     }
+  }
+  config.viewers = dashboard.texts("viewers");
+  for (const std::string& name : config.viewers) {
+    if (std::ranges::count(config.users, name, &std::pair<std::string, std::string>::first) == 0)
+      dashboard.problems().add(dashboard.path("viewers"), "\"" + name + "\"", "names from dashboard.users");
   }
 }
 
@@ -83,6 +82,18 @@ void check_reach(ConfigObject& dashboard, const DashboardConfig& config) {
 
 }  // namespace
 
+bool is_user_name(const std::string& name) {
+  const auto fits = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '@';
+  };
+  return !name.empty() && name.size() <= kMaxNameBytes && std::ranges::all_of(name, fits);
+}
+
+bool is_host_name(const std::string& name) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '.'; };
+  return !name.empty() && name.size() <= 253 && std::ranges::all_of(name, fits);
+}
+
 bool is_address(const std::string& text) {
   in6_addr ignored{};
   return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1 || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
@@ -105,6 +116,10 @@ std::expected<DashboardConfig, ccm::ConfigProblems> read_dashboard_config(ccm::D
   ccm::ConfigProblems& problems = document.problems;
   ConfigObject root(document.root.get(), "", problems);
   DashboardConfig config;
+  if (root.has("pair") && root.has("node")) {
+    config.pair = root.text("pair");
+    config.node = root.text("node");
+  }
   config.run_dir = root.text("run_dir");
   config.state_dir = root.text("state_dir");
   ConfigObject dashboard = root.object("dashboard", false);

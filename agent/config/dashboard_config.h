@@ -28,7 +28,9 @@ struct FleetPagesConfig {
 };
 
 struct DashboardConfig {
-  // These two are top-level keys.
+  // These four are top-level keys.
+  std::string pair{};
+  std::string node{};
   std::string run_dir{};    // hapaird's control socket is there
   std::string state_dir{};  // the reports of drills are there
   std::string address = "127.0.0.1";
@@ -38,6 +40,7 @@ struct DashboardConfig {
   std::string certificate{};            // with its chain; empty: no TLS
   std::string certificate_key{};
   std::vector<std::pair<std::string, std::string>> users{};  // name, hash of the password; empty: no login
+  std::vector<std::string> viewers{};                        // the users who may only look
   FleetPagesConfig fleet{};
   std::optional<std::vector<std::string>> operations{};  // those that `actions` allows; not set: all
   bool any_account = false;  // from the command line: every local account may act without a login
@@ -48,6 +51,9 @@ struct DashboardConfig {
 };
 
 bool is_loopback(const std::string& address);
+// A name that is safe in an HTTP login and in the event log.
+bool is_user_name(const std::string& name);
+bool is_host_name(const std::string& name);
 
 std::expected<DashboardConfig, ccm::ConfigProblems> load_dashboard_config(const std::string& file);
 std::expected<DashboardConfig, ccm::ConfigProblems> read_dashboard_config(ccm::Document document);

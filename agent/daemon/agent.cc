@@ -76,6 +76,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                 step(VetoDone{pool, std::move(output_text)});
               }),
       link_(loop, clock, config_.pair.ccm_socket(), watch_limits(config_), *this),
+      history_(loop, clock, config_, link_, *log_,
+               {.status = [this] { return status_with_health(); }, .log = std::bind_front(&Agent::log, this)}),
       signs_(clock, runner_, config_, link_, [this](const Event& event) { step(event); }),
       cluster_(
           {.loop = loop, .clock = &clock, .runner = &runner_, .config = &config_.pacemaker}, config_.pair.partner,
@@ -126,7 +128,8 @@ Agent::Agent(sd_event* loop, const Clock& clock, AgentParts parts)
                                          .sync_events = [this] { return log_->sync(); }});
   watchdog_.emplace(fencing_->store(), std::bind_front(&ArbiterService::watchdog_changed, &arbiter_),
                     std::bind_front(&Agent::log_event, this));
-  health_.emplace(loop, clock, runner_, HealthService::Sources{config_, engine_, link_, pools_, *fencing_, holds_},
+  health_.emplace(loop, clock, runner_,
+                  HealthService::Sources{config_, engine_, link_, pools_, *fencing_, holds_, history_},
                   ccm::fingerprint_of(parts.pair_key),
                   HealthService::Outputs{.step = [this](const Event& event) { step(event); },
                                          .log = [this](Record record) { log(std::move(record)); },
@@ -472,6 +475,7 @@ void Agent::partner_published(const PartnerBlock& status) {
   step(status);
   if (const auto& view = engine_.partner(); view && view->run_id == block.agent_life && view->serial == block.serial)
     relay_.on_partner_status(view->run_id, node_word(block, NodeField::relay_wanted) != 0);
+  if (const auto& view = engine_.partner()) history_.partner_published(*view);
   forget_reservations();
   compare_fence_targets();
 }
@@ -533,7 +537,7 @@ void Agent::poll_services() {
     const auto disk = std::ranges::find(outside, true, &ServedStorage::Outside::is_disk);
     if (pools_.storage().surveyed()) gate_.set_unreplicated(disk == outside.end() ? "" : disk->text);
     signs_.poll_mailbox();
-    const control::v1::StatusReply status = status_without_health();
+    control::v1::StatusReply status = status_without_health();
     holds_.poll(status);
     fencing_->check_targets(engine_.partner(), health_->partner_report());
     bool settled = true;
@@ -541,7 +545,9 @@ void Agent::poll_services() {
       const PoolReport report = engine_.pool_report(i);
       settled &= report.state != PoolState::probing || (engine_.sequence(i).idle() && !report.checking_storage);
     }
-    health_->poll(status, settled);
+    control::v1::Health health = health_->poll(status, settled);
+    *status.mutable_health() = std::move(health);
+    history_.poll(status);
     reloader_.poll(settled);
   }
   if (restarting_) exit_if_due();
@@ -593,6 +599,7 @@ void Agent::log(Record record) {
   const control::v1::RecordEntry entry = entry_of(kept);
   count_record(entry, tally_);
   step_times_.follow(entry, tally_);
+  history_.note(entry);
   if (server_) server_->publish(kept);
   alerts_.send(kept);
 }
@@ -629,9 +636,14 @@ control::v1::StatusReply Agent::status_without_health() {
   return reply;
 }
 
-control::v1::StatusReply Agent::status() {
+control::v1::StatusReply Agent::status_with_health() {
   control::v1::StatusReply reply = status_without_health();
   *reply.mutable_health() = health_->assess(reply);
+  return reply;
+}
+
+control::v1::StatusReply Agent::status() {
+  control::v1::StatusReply reply = status_with_health();
   describe_setup(config_, reply);
   describe_uncovered(config_, reply);
   describe_recent_fences(engine_, clock_->now(), reply);
@@ -652,12 +664,15 @@ CommandReply Agent::command(const OperatorCommand& command) {
   if (std::string why = holds_.refusal(command); !why.empty()) return {.accepted = false, .text = std::move(why)};
   link_.look();  // an operator's confirmation must not count if the partner has just been seen
   reply_.reset();
+  const std::uint64_t next_decision = log_->last_decision() + 1;
   step(command);
-  const CommandReply reply = reply_.value_or(CommandReply{});
-  if (reply.accepted) holds_.on_command(command);
-  if (auto reason = reply.accepted ? reason_record(clock_->now(), command, reply, config_.pools) : std::nullopt)
-    log(std::move(*reason));
-  if (reply.accepted && command.kind == OperatorCommand::Kind::cleanup_resource) health_->recheck();
+  CommandReply reply = reply_.value_or(CommandReply{});
+  if (!reply.accepted) return reply;
+  holds_.on_command(command);
+  for (Record& reason :
+       reason_records(clock_->now(), command, reply, config_.pools, {next_decision, log_->last_decision()}))
+    log(std::move(reason));
+  if (command.kind == OperatorCommand::Kind::cleanup_resource) health_->recheck();
   return reply;
 }
 

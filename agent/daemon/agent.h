@@ -28,6 +28,7 @@
 #include "agent/daemon/fleet_service.h"
 #include "agent/daemon/gate_service.h"
 #include "agent/daemon/health_service.h"
+#include "agent/daemon/history_service.h"
 #include "agent/daemon/hold_service.h"
 #include "agent/daemon/identity_service.h"
 #include "agent/daemon/partner_link.h"
@@ -96,6 +97,9 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   void add_clients(control::v1::StatusReply& status) override;
   control::v1::FleetReply fleet() override { return fleet_.describe(); }
   control::v1::RailsReply rails() override;
+  control::v1::HistoryReply history(const control::v1::HistoryRequest& request) override {
+    return history_.ask(request);
+  }
   CommandReply command(const OperatorCommand& command) override;
   CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) override {
     return cluster_fence_.begin(by, limit);
@@ -133,6 +137,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   [[nodiscard]] std::string why_not_now() const;
   void take_settings(AgentConfig next, const ConfigChange& change);
   [[nodiscard]] control::v1::StatusReply status_without_health();
+  [[nodiscard]] control::v1::StatusReply status_with_health();
   void arm_wakeup();
   void take_leftovers();
   void sample_load();
@@ -156,6 +161,7 @@ class Agent final : public PartnerLinkListener, public ControlHandler {
   ReplicationService replication_;
   Vetoes vetoes_;
   PartnerLink link_;
+  HistoryService history_;
   SignService signs_;
   std::optional<FenceService> fencing_;  // constructed last, because its constructor may log
   ClusterReporter cluster_;

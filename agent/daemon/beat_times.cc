@@ -1,5 +1,8 @@
 #include "agent/daemon/beat_times.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "agent/base/events/histogram.h"
 
 namespace hapair::agent {
@@ -18,9 +21,10 @@ constexpr std::array<std::uint64_t, 14> kIntervalBounds{5 * kMs,   8 * kMs,   11
 
 void note(const ccm::ObservationLayout& seen, BeatTimes::Channel& channel) {
   const Instant when = instant_of_ns(seen.when_ns);
-  if (seen.round_trip_ns != 0) observe(Duration(static_cast<Duration::rep>(seen.round_trip_ns)), channel.round_trips);
-  if (channel.last) observe(when - *channel.last, channel.intervals);
-  channel.last = when;
+  const Duration round_trip(static_cast<Duration::rep>(seen.round_trip_ns));
+  if (seen.round_trip_ns != 0) observe(round_trip, channel.round_trips);
+  if (const auto last = channel.meter.last_heard()) observe(when - *last, channel.intervals);
+  channel.meter.heard(when, round_trip);
 }
 
 }  // namespace
@@ -32,14 +36,32 @@ BeatTimes::BeatTimes() {
 }
 
 void BeatTimes::take(const ccm::ObservationLayout& seen) {
+  observed_until_ = instant_of_ns(seen.when_ns);
   const auto kind = static_cast<ccm::ObservationKind>(seen.kind);
   if (kind == ccm::ObservationKind::page && seen.channel < rails_.size()) note(seen, rails_.at(seen.channel));
   if (kind == ccm::ObservationKind::beat && seen.channel < networks_.size()) note(seen, networks_.at(seen.channel));
 }
 
 void BeatTimes::reset_intervals() {
-  for (Channel& rail : rails_) rail.last.reset();
-  for (Channel& network : networks_) network.last.reset();
+  for (Channel& rail : rails_) rail.meter.interrupt();
+  for (Channel& network : networks_) network.meter.interrupt();
+}
+
+std::optional<BeatTimes::Readings> BeatTimes::take_readings() {
+  const std::optional<Instant> until = std::exchange(observed_until_, std::nullopt);
+  if (!until) return std::nullopt;
+  const auto take = [&until](Channel& channel) { return channel.meter.take(*until); };
+  Readings readings;
+  std::ranges::transform(rails_, readings.rails.begin(), take);
+  std::ranges::transform(networks_, readings.networks.begin(), take);
+  return readings;
+}
+
+std::optional<Instant> BeatTimes::last_heard() const {
+  std::optional<Instant> last;
+  for (const Channel& rail : rails_) last = std::max(last, rail.meter.last_heard());
+  for (const Channel& network : networks_) last = std::max(last, network.meter.last_heard());
+  return last;
 }
 
 }  // namespace hapair::agent

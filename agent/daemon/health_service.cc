@@ -32,7 +32,7 @@ void HealthService::configure() {
 }
 
 void HealthService::update_faults() {
-  const auto& [config, engine, link, pools, fencing, holds] = sources_;
+  const auto& [config, engine, link, pools, fencing, holds, history] = sources_;
   NodeFaults faults = checks_.faults();
   faults.node = static_cast<std::uint16_t>(faults.node | fencing.faults() | extra_faults_.node);
   faults.unready |= extra_faults_.unready;
@@ -55,7 +55,7 @@ void HealthService::update_faults() {
   if (std::exchange(faults_, faults) != faults) outputs_.step(FaultsSeen{faults});
 }
 
-void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
+control::v1::Health HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   const Instant now = clock_.now();
   checks_.poll(status);
   first_look_done_ |= probed && sources_.pools.storage().surveyed();
@@ -82,7 +82,7 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   checks_.compare_reports(report, reports_.partner_report(now));
   if (heartbeat::answers(sources_.engine.assessment().verdict) && sources_.engine.partner())
     reports_.offer(now, report);
-  const control::v1::Health health = assess(status);
+  control::v1::Health health = assess(status);
   // Before a slow monitor counts as failed, both nodes should know whether they reach the pool's disks.
   const bool slow =
       std::ranges::any_of(health.findings(), [](const auto& each) { return has_code(each, "slow-monitor"); });
@@ -90,6 +90,7 @@ void HealthService::poll(const control::v1::StatusReply& status, bool probed) {
   if (auto text = changes_.take(now, health))
     outputs_.log(
         {now, Severity::notice, event_kind::kHealthChanged, {}, 0, std::move(*text), {{"level", health.level()}}});
+  return health;
 }
 
 LocalFacts HealthService::local_facts() const {
@@ -108,6 +109,7 @@ LocalFacts HealthService::local_facts() const {
     facts.volatile_caches.push_back(cache.text);
   for (const ServedStorage::Outside& use : sources_.pools.storage().served().outside)
     facts.outside_storage.emplace_back(sources_.config.pools[use.resource.pool].name.text(), use.text);
+  facts.unsteady_links = sources_.history.unsteady_links();
   facts.config_problems = sources_.pools.storage().other_problems();
   return facts;
 }
@@ -134,7 +136,7 @@ bool HealthService::briefly_silent(const control::v1::StatusReply& status) const
 
 control::v1::Health HealthService::assess(const control::v1::StatusReply& status) {
   if (briefly_silent(status)) return last_;
-  const auto& [config, engine, link, pools, fencing, holds] = sources_;
+  const auto& [config, engine, link, pools, fencing, holds, history] = sources_;
   std::vector<Advice> to_do;
   to_do.reserve(config.pools.size());
   for (PoolIndex i = 0; i < config.pools.size(); ++i) {

@@ -4,6 +4,7 @@
 #include <functional>
 #include "agent/core/engine.h"
 #include "agent/daemon/fence_service.h"
+#include "agent/daemon/history_service.h"
 #include "agent/daemon/hold_service.h"
 #include "agent/daemon/node_checks.h"
 #include "agent/daemon/partner_link.h"
@@ -22,6 +23,7 @@ class HealthService {
     const PoolServices& pools;
     const FenceService& fencing;
     const HoldService& holds;
+    const HistoryService& history;
   };
   struct Outputs {
     std::function<void(const Event&)> step;
@@ -43,7 +45,7 @@ class HealthService {
   // Gives the engine this node's faults, if they have changed.
   void update_faults();
   // Call every second, with the status but for its health. `probed`: no probe is under way.
-  void poll(const control::v1::StatusReply& status, bool probed);
+  control::v1::Health poll(const control::v1::StatusReply& status, bool probed);
   [[nodiscard]] control::v1::NodeReport partner_report() const { return reports_.partner_report(clock_.now()); }
   void take_report(const control::v1::NodeReport& report) { reports_.take(clock_.now(), report); }
 

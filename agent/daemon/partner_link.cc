@@ -205,6 +205,7 @@ void PartnerLink::drain() {
 }
 
 void PartnerLink::take(const ccm::ObservationLayout& raw) {
+  if (std::exchange(missed_, client_->missed()) != client_->missed()) beat_times_.reset_intervals();
   beat_times_.take(raw);
   if (raw.kind == static_cast<std::uint32_t>(ccm::ObservationKind::notice)) return take_notice(raw);
   const heartbeat::Observation seen = heartbeat::observed(raw);

@@ -84,6 +84,7 @@ class PartnerLink final : public Poisoner {
   // none.
   [[nodiscard]] std::optional<Instant> acknowledged_at() const;
   [[nodiscard]] const BeatTimes& beat_times() const { return beat_times_; }
+  std::optional<BeatTimes::Readings> take_readings() { return beat_times_.take_readings(); }
   // The longest delay of ccmd's reads or hapaird's heartbeats since the last call.
   Duration take_latest() { return std::exchange(latest_, Duration{}); }
   // See PartnerWatch::widen().
@@ -121,6 +122,7 @@ class PartnerLink final : public Poisoner {
   PartnerLinkListener* listener_;
   heartbeat::PartnerWatch watch_;
   BeatTimes beat_times_;
+  std::uint64_t missed_ = 0;  // the observations that were overwritten before they were read
   std::optional<ccm::Client> client_;
   std::optional<ccm::AgentStatusLayout> published_;
   bool proven_down_ = false;

@@ -24,6 +24,10 @@ struct LocalFacts {
     std::string remedy;
     bool is_rail = false;
   };
+  struct UnsteadyLink {
+    std::string title;
+    int near_misses = 0;
+  };
   struct TakenAddress {
     std::string pool;
     std::string address;
@@ -46,6 +50,7 @@ struct LocalFacts {
   std::vector<std::vector<ReadinessGap>> gaps{};  // by pool
   std::bitset<ccm::kMaxPools> wrong_storage{};    // that pool's only gap then says why
   std::vector<LossyLink> lossy_links{};
+  std::vector<UnsteadyLink> unsteady_links{};
   std::vector<TakenAddress> taken_addresses{};
   std::vector<Exposure> exposures{};
   std::vector<PoolSpace> spaces{};

@@ -96,6 +96,10 @@ inline constexpr auto kRows = std::to_array<FindingKind>({
     {"mailbox-not-shared", "links", critical, pair, endangers, kNothing, repair,
      "mailbox disk {subject} has never shown the heartbeats of {other}, so it may not be shared",
      "make sure that both nodes reach this disk, then run on {other}: hapair mailbox check"},
+    {"link-unsteady", "links", warning, node, none, kNothing, repair,
+     "{subject} was silent or very slow {detail} times within an hour, as {node} saw it",
+     "check that link and both nodes' load; this warning ends after 15 quiet minutes. For the times, then run on "
+     "{node}: hapair events --since 1h"},
     {"link-drops-frames", "frames", warning, pair, none, kNothing, repair,
      "{subject} {detail}", "{advice}"},
     {"rails-drop-frames", "frames", critical, pair, endangers, kNothing, repair,

@@ -200,6 +200,8 @@ void check_own_network(const StatusReply& status, const LocalFacts& facts, Findi
     extras.add(no_good_rail ? FindingCode("rails-drop-frames") : FindingCode("link-drops-frames"), node,
                {.subject = title, .detail = problem, .advice = {remedy}});
   }
+  for (const auto& [title, near_misses] : facts.unsteady_links)
+    extras.add("link-unsteady", node, {.subject = title, .detail = std::to_string(near_misses)});
   for (const std::string& trouble : status.mailbox_troubles()) extras.add("mailbox-trouble", node, {.detail = trouble});
   for (const std::string& trouble : status.quorum_troubles()) extras.add("quorum-trouble", node, {.detail = trouble});
 }

@@ -34,7 +34,6 @@ hapair_library(hapair_agent_files UNITY
   LINKS fmt::fmt hapair_agent_mounts hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
-pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 hapair_library(hapair_agent_file_actions UNITY
   ALONE files/state_folder.cc filesystem/mount_action.cc filesystem/mount_checks.cc filesystem/mount_point.cc
   SOURCES files/changes.cc files/hang_watch.cc files/local_request.cc files/mount_watch.cc files/server_agent.cc files/server_mounts.cc

@@ -20,21 +20,22 @@ class Watcher {
     Object.assign(this, { browser, axe, screenshots, shots: 0, foreign: [], violations: [], errors: [] });
   }
 
-  async open(address) {
+  async open(address, options = {}) {
     // The page's own policy forbids axe as it forbids any other script; what the policy says is tested by itself.
-    const context = await this.browser.newContext({ viewport: WIDE, bypassCSP: true });
+    const context = await this.browser.newContext({ viewport: WIDE, bypassCSP: true, timezoneId: "Europe/Berlin", ...options });
     const page = await context.newPage();
     page.on("request", (request) => {
-      if (!request.url().startsWith(address) && !request.url().startsWith("data:")) this.foreign.push(request.url());
+      if (!request.url().startsWith(address.split("#")[0]) && !request.url().startsWith("data:")) this.foreign.push(request.url());
     });
     page.on("pageerror", (error) => this.errors.push(error.message));
+    page.on("console", (message) => /Content Security Policy/.test(message.text()) && this.errors.push(message.text()));
     await page.goto(address);
     return page;
   }
 
-  async shoot(page, name) {
+  async shoot(page, name, fullPage = true) {
     this.shots += 1;
-    await page.screenshot({ path: `${this.screenshots}/${String(this.shots).padStart(2, "0")}-${name}.png`, fullPage: true, animations: "disabled" });
+    await page.screenshot({ path: `${this.screenshots}/${String(this.shots).padStart(2, "0")}-${name}.png`, fullPage, animations: "disabled" });
   }
 
   async check(page, where) {
@@ -52,9 +53,10 @@ class Watcher {
       await page.setViewportSize(viewport);
       for (const colorScheme of ["light", "dark"]) {
         await page.emulateMedia({ colorScheme });
-        await page.waitForTimeout(600); // for a plot in the scheme's colours
+        await page.waitForTimeout(900); // for a plot in the scheme's colours
         await this.shoot(page, `${name}-${size}-${colorScheme}`);
         await this.check(page, `${name}, ${size}, ${colorScheme}`);
+        if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) this.violations.push(`${name}, ${size}: wider than the screen`);
       }
     }
     await page.setViewportSize(WIDE);

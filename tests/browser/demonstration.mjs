@@ -33,6 +33,7 @@ export async function startDemonstration(root, build) {
   return {
     pages,
     run,
+    file: (node, name) => `/var/tmp/hapair-demo/${node}/${name}`,
     status: async (node) => JSON.parse(await run(node, ["hapair", "status", "--json"])),
     // By the power controller, as a fence does it; `from`: the node that asks for it.
     cutPower: (node, from) => run(from, ["fence_demo"], `action=off\nplug=${node}\n`),

@@ -1,10 +1,9 @@
 // The dashboard's operations, from beta's page.
 import assert from "node:assert/strict";
+import { PATIENCE, see } from "./steps.mjs";
 
-const PATIENCE = { timeout: 60000 };
 const NODES = ["alpha", "beta"];
 
-const see = (page, selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor(PATIENCE);
 const servedBy = (page, node, pool) => page.locator(`#nodes [data-key="${node}"] [data-key="${pool}"] .state`, { hasText: /^served$/ }).waitFor(PATIENCE);
 
 async function healthy(page) {
@@ -36,13 +35,13 @@ async function holds(browser, page) {
   await act(page, "pool-a", "End maintenance of pool-a");
   await healthy(page);
 
-  await act(page, "pool-a", "Move pool-a to beta");
+  await act(page, "pool-a", "Move pool-a to beta", () => page.getByLabel("Reason").fill("new fan"));
   await servedBy(page, "beta", "pool-a");
   await see(page, ".pool .service", "pinned to beta");
   await act(page, "pool-a", "Clear the pin of pool-a");
   await healthy(page);
 
-  await act(page, "alpha", "Put alpha in standby");
+  await act(page, "alpha", "Put alpha in standby", () => page.getByLabel("Reason").fill("firmware"));
   await servedBy(page, "beta", "pool-a");
   await see(page, "#health", "alpha cannot take over from beta");
   await browser.everyLook(page, "degraded");
@@ -59,7 +58,7 @@ async function holds(browser, page) {
 async function failure(demonstration, browser, page) {
   const rename = (from, to) => Promise.all(NODES.map((node) => demonstration.run(node, ["mv", `/run/disks/${from}`, `/run/disks/${to}`])));
   await act(page, "pool-b", "Stop pool-b");
-  await see(page, ".pool .state", "stopped by an operator");
+  await see(page, ".pool .state", "stopped by root for root at 127.0.0.1");
   await rename("pool-b", "hidden");
   await act(page, "pool-b", "Start pool-b");
   await see(page, "#headline", /pool.b is not served/);
@@ -75,7 +74,9 @@ export async function operate(demonstration, browser, page) {
   await holds(browser, page);
   await failure(demonstration, browser, page);
   await act(page, "pool-a", "Restart a resource of pool-a", () => page.locator("#confirm-resource").selectOption("address"));
-  await see(page, "#event-list li", /alpha.*restart of pool-a\/address .* through the dashboard/);
+  await page.getByRole("link", { name: "Timeline", exact: true }).click();
+  await see(page, "#event-list li", /alpha.*restart of pool-a\/address .* \(web\)/);
+  await page.getByRole("link", { name: "Overview" }).click();
   await act(page, "beta", "Test the fence devices of beta");
   await see(page, "#answer", "Fence test: power is ok");
   await see(page, "#uncovered", "would need an operator");

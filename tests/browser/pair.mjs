@@ -1,8 +1,12 @@
 // A node loses its power, and an operator sees all of it on the screen. Called by tests/browser/run.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { renameSync, statSync } from "node:fs";
 import { openBrowser } from "./browser.mjs";
 import { startDemonstration } from "./demonstration.mjs";
+import { readPlannedOutages, readPoolPage, readTakeover, timeFullHistory } from "./history.mjs";
 import { operate, showManyPools } from "./operations.mjs";
+import { showTroubles } from "./troubles.mjs";
 
 const [root, build, screenshots, extent] = process.argv.slice(2);
 const short = extent === "short";
@@ -37,7 +41,6 @@ async function play(demonstration, browser) {
   const page = await browser.open(demonstration.pages.beta);
   const victims = await browser.open(demonstration.pages.alpha);
   await see(page, "The pair is healthy");
-  if (!short) await page.waitForTimeout(5000); // for plots that show something
   await page.locator("#health", { hasText: "each node can take over from the other" }).waitFor();
   await compare(page, await demonstration.status("beta"));
   await (short ? browser.check(page, "well") : browser.everyLook(page, "well"));
@@ -45,6 +48,11 @@ async function play(demonstration, browser) {
   if (!short) {
     await operate(demonstration, browser, page);
     say("each operation works from the page");
+    await readPlannedOutages(demonstration, browser);
+    await readPoolPage(browser, page);
+    say("planned outages keep their person and reason, and a pool has its page");
+    await showTroubles(demonstration, browser, build);
+    say("logins, slow answers and other holds are shown as they are");
   }
 
   // So that the pool waits for the operator's hand.
@@ -93,8 +101,10 @@ async function play(demonstration, browser) {
   assert.equal(await page.locator(".phases:visible").count(), 0, "a boot progress bar on a node that is up");
   await compare(page, await demonstration.status("beta"));
   const events = await demonstration.run("beta", ["hapair", "events", "--last", "200"]);
-  assert.match(events, /giveback of pool-a.* for root at 127\.0\.0\.1, through the dashboard/);
+  assert.match(events, /giveback of pool-a.* for root at 127\.0\.0\.1 \(web\)/);
   say("given back by its button, recorded by whom");
+  await readTakeover(demonstration, browser, page, !short);
+  say("the takeover is on the timeline, as in hapair history");
   if (short) return;
 
   await demonstration.run("beta", ["hapair", "enable", "giveback"]);
@@ -110,6 +120,13 @@ async function play(demonstration, browser) {
   await browser.everyLook(page, "drills");
   say("a drill is listed, and its report opens");
   await showManyPools(demonstration, browser, page);
+  await Promise.all([page.close(), victims.close()]);
+  await timeFullHistory(demonstration, browser, (node, partner, pools) => {
+    const file = demonstration.file(node, "var/lib/hapair/history.db");
+    execFileSync(`${build}/tests/bench/history_fill`, [`${file}.new`, node, partner, ...pools]);
+    for (const end of ["", "-wal"]) renameSync(`${file}.new${end}`, file + end);
+    return statSync(file).size + statSync(`${file}-wal`).size;
+  });
 }
 
 const demonstration = await startDemonstration(root, build);

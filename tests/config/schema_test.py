@@ -23,7 +23,7 @@ TOGETHER = {"cluster-names-crossed", "fence-against-itself", "key-twice", "level
             "leases-on-nothing"}
 
 # Keys whose values are right or wrong by what stands elsewhere in the file.
-NAMES_OTHERS = {"pools[0].resources[1].after", "pacemaker.resources.pool-a", "pacemaker.partner_node"}
+NAMES_OTHERS = {"dashboard.viewers", "pools[0].resources[1].after", "pacemaker.resources.pool-a", "pacemaker.partner_node"}
 
 # Every key somewhere. Objects of several kinds are there once for each.
 WHOLE = """{
@@ -61,7 +61,7 @@ WHOLE = """{
                "reboot_silent_ms": 180000},
   "giveback": {"automatic": true, "stable_ms": 10000, "bound_ms": 10000, "limit": 3, "limit_within_ms": 3600000},
   "dashboard": {"address": "127.0.0.1", "port": 7480, "actions": false, "hosts": ["a"], "certificate": "/c", "certificate_key": "/k",
-                "users": {"anna": "$argon2id$"}, "fleet": {"pages": ["https://gamma:7480"], "ca_file": "/c", "login_file": "/l"}},
+                "users": {"anna": "$argon2id$v=19$m=65536,t=2,p=1$c2FsdHNhbHRzYWx0c2FsdA$xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"}, "viewers": ["anna"], "fleet": {"pages": ["https://gamma:7480"], "ca_file": "/c", "login_file": "/l"}},
   "drills": {"partner_command": ["/bin/ssh", "beta"], "allow": ["planned"], "longest_ms": 120000, "probe": "tcp:a:1",
              "programs": [{"fault": "mailbox-lost", "inject": ["/bin/true"], "undo": ["/bin/true"]}]},
   "shutdown": {"hand_over": true}, "records": {"file_bytes": 4194304},

@@ -2,7 +2,6 @@
 
 usage: dashboard_operator.py JSON"""
 
-import json
 import sys
 import urllib.request
 
@@ -10,10 +9,7 @@ SITE = "http://127.0.0.1:7480"
 
 
 def main():
-    with urllib.request.urlopen(f"{SITE}/events") as stream:
-        greeting = next(line for line in stream if b'"token"' in line)
-    headers = {"Content-Type": "application/json", "Origin": SITE,
-               "X-Hapair-Token": json.loads(greeting.removeprefix(b"data:"))["token"]}
+    headers = {"Content-Type": "application/json", "Origin": SITE}
     request = urllib.request.Request(f"{SITE}/api/operation", sys.argv[1].encode(), headers)
     with urllib.request.urlopen(request) as answer:
         print(answer.read().decode())

@@ -11,8 +11,7 @@ CONFIG = "/etc/hapair/hapair.json"
 POST = """
 import json, sys, urllib.error, urllib.request as web
 site, direct = "http://127.0.0.1:7499", web.build_opener(web.ProxyHandler({}))
-token = next(line for line in direct.open(site + "/events") if b'"token"' in line).split(b'"token":"')[1].split(b'"')[0]
-headers = {"Origin": site, "Content-Type": "application/json", "X-Hapair-Token": token}
+headers = {"Origin": site, "Content-Type": "application/json"}
 try:
     print(direct.open(web.Request(site + "/api/operation", b'{"action": "fence-test"}', headers)).status)
 except urllib.error.HTTPError as error:

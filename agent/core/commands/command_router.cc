@@ -95,9 +95,12 @@ CommandReply log_refusal(const CommandCall& call, const Refused& refusal) {
 
 void run_command(const CommandCall& call, EngineState& state, StandbyProbe& standby, StorageKeeper& keeper,
                  bool reloading) {
+  call.out.name_options(!call.command.without_options);
   CommandResult result = dispatch(call, state, standby, keeper, reloading);
+  call.out.name_options(true);
   call.out.reply(result ? std::move(*result) : log_refusal(call, result.error()));
   call.out.tag_events("by", call.command.by);
+  call.out.tag_events("operation", std::string(msg::name_of(call.command)));
 }
 
 }  // namespace hapair::agent

@@ -27,7 +27,7 @@ CommandResult give_back(const CommandCall& call, PlannedMoves& moves) {
   }
   const std::uint64_t decision = out.new_decision();
   const std::string names = msg::list_of(view.config, chosen);
-  out.log(now, decision, msg::GivebackRequested{names, command.by});
+  out.log(now, decision, msg::GivebackRequested{names, command.by, command.kind == OperatorCommand::Kind::move_pool});
   bool vetoes_first = false;
   for (const PoolIndex pool : chosen) {
     if (view.pools[pool].in(PoolState::serving) &&

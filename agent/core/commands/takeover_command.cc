@@ -116,7 +116,8 @@ CommandResult take_over(const CommandCall& call, FenceCoordinator& fence) {
   }
   const std::uint64_t decision = out.new_decision();
   const std::string names = msg::list_of(view.config, chosen);
-  msg::TakeoverRequested requested{names, command.by};
+  msg::TakeoverRequested requested{
+      .pools = names, .by = command.by, .move = command.kind == OperatorCommand::Kind::move_pool};
   // Retrying a pool that failed here needs no fence, even with --force.
   if (command.force && std::ranges::any_of(chosen, [&](PoolIndex pool) {
         return !view.pools[pool].in(PoolState::failed) && !view.pools[pool].awaits_retry();

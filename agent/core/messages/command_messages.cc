@@ -15,53 +15,7 @@ namespace {
 
 using heartbeat::Verdict;
 
-std::string_view name_of(const OperatorCommand& command) {
-  switch (command.kind) {
-    case OperatorCommand::Kind::takeover:
-      return "takeover";
-    case OperatorCommand::Kind::giveback:
-      return "giveback";
-    case OperatorCommand::Kind::reset_record:
-      return "reset-state";
-    case OperatorCommand::Kind::inhibit:
-      return command.what == Inhibited::maintenance ? "maintenance on"
-             : command.what == Inhibited::takeover  ? "disable takeover"
-                                                    : "disable giveback";
-    case OperatorCommand::Kind::allow:
-      return command.what == Inhibited::maintenance ? "maintenance off"
-             : command.what == Inhibited::takeover  ? "enable takeover"
-                                                    : "enable giveback";
-    case OperatorCommand::Kind::confirm_down:
-      return "confirm-down";
-    case OperatorCommand::Kind::promote:
-      return "promote";
-    case OperatorCommand::Kind::demote:
-      return "demote";
-    case OperatorCommand::Kind::stop_pool:
-      return "pool stop";
-    case OperatorCommand::Kind::start_pool:
-      return "pool start";
-    case OperatorCommand::Kind::move_pool:
-      return "pool move";
-    case OperatorCommand::Kind::clear_pool:
-      return "pool clear";
-    case OperatorCommand::Kind::maintain_pool:
-      return "pool maintenance on";
-    case OperatorCommand::Kind::resume_pool:
-      return "pool maintenance off";
-    case OperatorCommand::Kind::standby_on:
-      return "standby on";
-    case OperatorCommand::Kind::standby_off:
-      return "standby off";
-    case OperatorCommand::Kind::restart_resource:
-      return "resource restart";
-    case OperatorCommand::Kind::cleanup_resource:
-      return "resource cleanup";
-    case OperatorCommand::Kind::accept_storage:
-      return "pool accept-storage";
-  }
-  return "command";
-}
+constexpr std::string_view kOrForce = ", or fence it with takeover --force";
 
 // The equivalent in crmsh and pcs; empty if there is no single one.
 std::string_view cluster_command_for(OperatorCommand::Kind kind) {
@@ -115,6 +69,54 @@ std::string overridden(Verdict verdict, const std::vector<InhibitionReport>& inh
 
 }  // namespace
 
+std::string_view name_of(const OperatorCommand& command) {
+  switch (command.kind) {
+    case OperatorCommand::Kind::takeover:
+      return "takeover";
+    case OperatorCommand::Kind::giveback:
+      return "giveback";
+    case OperatorCommand::Kind::reset_record:
+      return "reset-state";
+    case OperatorCommand::Kind::inhibit:
+      return command.what == Inhibited::maintenance ? "maintenance on"
+             : command.what == Inhibited::takeover  ? "disable takeover"
+                                                    : "disable giveback";
+    case OperatorCommand::Kind::allow:
+      return command.what == Inhibited::maintenance ? "maintenance off"
+             : command.what == Inhibited::takeover  ? "enable takeover"
+                                                    : "enable giveback";
+    case OperatorCommand::Kind::confirm_down:
+      return "confirm-down";
+    case OperatorCommand::Kind::promote:
+      return "promote";
+    case OperatorCommand::Kind::demote:
+      return "demote";
+    case OperatorCommand::Kind::stop_pool:
+      return "pool stop";
+    case OperatorCommand::Kind::start_pool:
+      return "pool start";
+    case OperatorCommand::Kind::move_pool:
+      return "pool move";
+    case OperatorCommand::Kind::clear_pool:
+      return "pool clear";
+    case OperatorCommand::Kind::maintain_pool:
+      return "pool maintenance on";
+    case OperatorCommand::Kind::resume_pool:
+      return "pool maintenance off";
+    case OperatorCommand::Kind::standby_on:
+      return "standby on";
+    case OperatorCommand::Kind::standby_off:
+      return "standby off";
+    case OperatorCommand::Kind::restart_resource:
+      return "resource restart";
+    case OperatorCommand::Kind::cleanup_resource:
+      return "resource cleanup";
+    case OperatorCommand::Kind::accept_storage:
+      return "pool accept-storage";
+  }
+  return "command";
+}
+
 std::string Refusal::render(const Names& names) const {
   switch (cause) {
     case Cause::shutting_down:
@@ -156,12 +158,11 @@ std::string Refusal::render(const Names& names) const {
     case Cause::partner_offline:
       return fmt::format(
           "{}: {} is offline because its ownership record is unreadable, so it cannot release the pool. Follow the "
-          "advice of hapair status on that node, or use --force to fence it",
-          names.pool, names.partner);
+          "advice of hapair status on that node{}",
+          names.pool, names.partner, names.if_options(", or use --force to fence it"));
     case Cause::failed_on_partner:
-      return fmt::format(
-          "{}: the pool failed on the partner and cannot be released there; use --force to fence the partner",
-          names.pool);
+      return fmt::format("{}: the pool failed on the partner and cannot be released there{}", names.pool,
+                         names.if_options("; use --force to fence the partner"));
     case Cause::resource_restarting:
       return fmt::format("a resource of {} is restarting; try again when it has finished", names.pool);
   }
@@ -212,8 +213,8 @@ std::string CannotProve::render(const Names& names) const {
 }
 
 std::string OwnerUnknown::render(const Names& names) const {
-  return fmt::format("{}: the partner {}, and the owner is not known yet; wait, or fence it with takeover --force",
-                     names.pool, partner_boots ? "is booting" : "is shutting down");
+  return fmt::format("{}: the partner {}, and the owner is not known yet; wait{}", names.pool,
+                     partner_boots ? "is booting" : "is shutting down", names.if_options(kOrForce));
 }
 
 std::string PoolBusy::render(const Names& names) const {
@@ -222,9 +223,9 @@ std::string PoolBusy::render(const Names& names) const {
 }
 
 std::string CannotAsk::render(const Names& names) const {
-  return fmt::format(
-      "{}: the partner is {}{} and cannot be asked to release the pool; wait, or fence it with takeover --force",
-      names.pool, heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)));
+  return fmt::format("{}: the partner is {}{} and cannot be asked to release the pool; wait{}", names.pool,
+                     heartbeat::text_of(verdict), one_way == OneWay::no ? "" : fmt::format(" ({})", text_of(one_way)),
+                     names.if_options(kOrForce));
 }
 
 std::string ForcedFence::render(const Names& names) const {
@@ -234,7 +235,8 @@ std::string ForcedFence::render(const Names& names) const {
 
 Message TakeoverRequested::render(const Names& names) const {
   return {Severity::notice, event_kind::kCommand,
-          fmt::format("takeover of {} requested by {}{}", pools, by, forced ? forced->render(names) : "")};
+          fmt::format("{} of {} requested by {}{}", move ? "move" : "takeover", pools, by,
+                      forced ? forced->render(names) : "")};
 }
 
 std::string TakeoverAccepted::render(const Names& /*names*/) const {
@@ -243,7 +245,7 @@ std::string TakeoverAccepted::render(const Names& /*names*/) const {
 
 Message GivebackRequested::render(const Names& names) const {
   return {Severity::notice, event_kind::kCommand,
-          fmt::format("giveback of {} to {} requested by {}", pools, names.partner, by)};
+          fmt::format("{} of {} to {} requested by {}", move ? "move" : "giveback", pools, names.partner, by)};
 }
 
 std::string GivebackAccepted::render(const Names& names) const {

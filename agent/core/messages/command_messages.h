@@ -19,6 +19,9 @@
 
 namespace hapair::agent::msg {
 
+// As on the command line, such as "pool move".
+std::string_view name_of(const OperatorCommand& command);
+
 // Refusals that need no further fields.
 enum class Cause : std::uint8_t {
   shutting_down,
@@ -105,6 +108,7 @@ struct TakeoverRequested {
   std::string_view pools{};
   std::string_view by{};
   std::optional<ForcedFence> forced{};
+  bool move = false;  // the command is hapair pool move
   [[nodiscard]] Message render(const Names& names) const;
 };
 
@@ -116,6 +120,7 @@ struct TakeoverAccepted {
 struct GivebackRequested {
   std::string_view pools{};
   std::string_view by{};
+  bool move = false;  // the command is hapair pool move
   [[nodiscard]] Message render(const Names& names) const;
 };
 

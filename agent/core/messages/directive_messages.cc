@@ -34,6 +34,7 @@ Message StandbyDirected::render(const Names& names) const {
 }
 
 std::string Obstructed::render(const Names& names) const {
+  const std::string_view or_override = names.if_options(", or override with --ignore-vetoes");
   switch (obstacle) {
     case Obstacle::pool_stopped:
       return fmt::format("{0} is stopped; first run: hapair pool start {0}", names.pool);
@@ -44,9 +45,8 @@ std::string Obstructed::render(const Names& names) const {
     case Obstacle::both_in_standby:
       return "the other node is in standby already, so no node could serve; end that first with hapair standby off";
     case Obstacle::pool_differs:
-      return fmt::format(
-          "{} is configured differently on {}; reload the same file on both nodes, or override with --ignore-vetoes",
-          names.pool, names.partner);
+      return fmt::format("{} is configured differently on {}; reload the same file on both nodes{}", names.pool,
+                         names.partner, or_override);
     case Obstacle::pool_not_on_partner:
       return fmt::format("{} is not configured on {}; run hapair apply on the node that has the right file", names.pool,
                          names.partner);
@@ -61,21 +61,17 @@ std::string Obstructed::render(const Names& names) const {
       return "a reload is in progress; try again when it has finished";
     case Obstacle::unready_here:
     case Obstacle::partner_unready:
-      return fmt::format("{} is not ready to serve {}; see hapair health, or override with --ignore-vetoes",
-                         obstacle == Obstacle::unready_here ? names.self : names.partner, names.pool);
+      return fmt::format("{} is not ready to serve {}; see hapair health{}",
+                         obstacle == Obstacle::unready_here ? names.self : names.partner, names.pool, or_override);
     case Obstacle::exported_here:
     case Obstacle::exported_by_partner:
       return fmt::format(
-          "the node's own NFS server on {} exports a pool, which then cannot be unmounted; run hapair prepare there, "
-          "or "
-          "override with --ignore-vetoes",
-          obstacle == Obstacle::exported_here ? names.self : names.partner);
+          "the node's own NFS server on {} exports a pool, which then cannot be unmounted; run hapair prepare there{}",
+          obstacle == Obstacle::exported_here ? names.self : names.partner, or_override);
     case Obstacle::unchecked_here:
     case Obstacle::partner_unchecked:
-      return fmt::format(
-          "{} is still checking its disks, programs and fence devices; try again in a moment, or override with "
-          "--ignore-vetoes",
-          obstacle == Obstacle::unchecked_here ? names.self : names.partner);
+      return fmt::format("{} is still checking its disks, programs and fence devices; try again in a moment{}",
+                         obstacle == Obstacle::unchecked_here ? names.self : names.partner, or_override);
   }
   return {};
 }

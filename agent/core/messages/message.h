@@ -15,6 +15,7 @@ namespace hapair::agent::msg {
 struct Wording {
   bool pacemaker = false;
   bool corosync = false;  // leases rest on Corosync's quorum
+  bool options = true;    // the reader can add an option to a command
 };
 
 struct Names {
@@ -22,6 +23,9 @@ struct Names {
   std::string_view partner;
   std::string_view pool;  // empty in a message about the node
   Wording wording;
+
+  // `advice` names an option of the refused command.
+  [[nodiscard]] std::string_view if_options(std::string_view advice) const { return wording.options ? advice : ""; }
 };
 
 // An entry of the event log. `kind` is stable; deploy/journal/hapair.catalog explains each one.

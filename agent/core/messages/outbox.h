@@ -35,6 +35,7 @@ class Outbox {
   }
   // Adds a field to the events logged so far in this step.
   void tag_events(const std::string& name, const std::string& value);
+  void name_options(bool named) { wording_.options = named; }
 
   void send(Command command);
   void send_first(Command command);

@@ -308,6 +308,7 @@ struct OperatorCommand {
   std::string node{};                            // move_pool, standby: as typed; empty: this node
   std::string resource{};                        // restart_resource, cleanup_resource: as typed
   HoldCause cause = HoldCause::operator_;        // beside `reason`
+  bool without_options = false;                  // it does not come from a command line
 };
 // A reload. Pools that the engine does not have are ignored, and those that are not listed are stopped. Answered with
 // PoolsChanged; one at a time.

@@ -23,6 +23,7 @@ struct ControlPeer {
   std::string name;          // "root (pid 4711)", for the event log
   bool alerts_only = false;  // it connected to the socket for Pacemaker's alerts
   bool is_root = false;
+  std::string account{};  // the name without its IDs
 };
 
 class ControlConnection {
@@ -43,7 +44,8 @@ class ControlConnection {
   void follow_with(const control::v1::Reply& reply);
 
   [[nodiscard]] const ControlPeer& peer() const { return peer_; }
-  std::string on_behalf;  // the user that the client claims to act for in the current request
+  std::string on_behalf;         // the user that the client claims to act for in the current request
+  bool without_options = false;  // as in the current request
   std::optional<control::v1::RecordsRequest> followed;  // if set, matching events are sent as they occur
 
  private:

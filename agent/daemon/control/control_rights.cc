@@ -79,9 +79,11 @@ ControlPeer peer_of(int fd, std::optional<gid_t> acting) {
   socklen_t bytes = sizeof credentials;
   if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &credentials, &bytes) != 0) return {false, "unknown user"};
   const bool root = credentials.uid == 0;
+  const std::string name = who_is(credentials);
   return {.may_act = root || (acting && in_group(fd, credentials.gid, *acting)),
-          .name = who_is(credentials),
-          .is_root = root};
+          .name = name,
+          .is_root = root,
+          .account = name.substr(0, name.find(" ("))};
 }
 
 std::expected<void, std::string> open_to(const std::string& path, gid_t group) {

@@ -73,8 +73,10 @@ std::optional<OperatorCommand::Kind> operation_named(std::string_view action) {
   return found == kActions.end() ? std::nullopt : std::optional(found->second);
 }
 
+// A hold keeps only the beginning of this, so the IDs of a program must not displace the person that it acts for.
 std::string operator_of(const ControlConnection& connection) {
-  return connection.peer().name + (connection.on_behalf.empty() ? "" : " for " + connection.on_behalf);
+  const ControlPeer& peer = connection.peer();
+  return connection.on_behalf.empty() ? peer.name : peer.account + " for " + connection.on_behalf;
 }
 
 // Parses what to disable. If it is invalid, returns empty and sets an error in the reply.
@@ -285,6 +287,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
     return false;
   }
   connection.on_behalf = printable_line(request.on_behalf(), kMaxOnBehalfBytes);
+  connection.without_options = request.without_options();
   if (connection.peer().may_act && may_shorten_hold(request)) {
     if (const std::string why = shorter_hold_refusal(request, handler_->status()); !why.empty()) {
       reply.mutable_command()->set_reason(why);
@@ -307,6 +310,9 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       break;
     case Request::kRails:
       *reply.mutable_rails() = handler_->rails();
+      break;
+    case Request::kHistory:
+      *reply.mutable_history() = handler_->history(request.history());
       break;
     case Request::kRecords:
       *reply.mutable_records() = records_matching(request.records(), *log_, options_.node);
@@ -373,7 +379,7 @@ bool ControlServer::handle(ControlConnection& connection, const std::string& byt
       if (may_act(connection, reply)) tell(handler_->plan_reload(), reply);
       break;
     case Request::kOperation:
-      if (may_act(connection, reply)) operate(request.operation(), operator_of(connection), reply);
+      if (may_act(connection, reply)) operate(request, operator_of(connection), reply);
       break;
     case Request::kPartner:
       pass_on(connection, request.partner(), reply);
@@ -437,10 +443,12 @@ void ControlServer::act(ControlConnection& connection, OperatorCommand command,
                         const google::protobuf::RepeatedPtrField<std::string>& pools, Reply& reply) {
   if (!may_act(connection, reply)) return;
   command.by = operator_of(connection);
+  command.without_options = connection.without_options;
   run(std::move(command), pools, reply);
 }
 
-void ControlServer::operate(const control::v1::OperationRequest& request, const std::string& by, Reply& reply) {
+void ControlServer::operate(const Request& whole, const std::string& by, Reply& reply) {
+  const control::v1::OperationRequest& request = whole.operation();
   const auto kind = operation_named(request.action());
   if (!kind) return reply.mutable_command()->set_reason("unknown operation " + printable_line(request.action(), 64));
   google::protobuf::RepeatedPtrField<std::string> pools;
@@ -452,12 +460,14 @@ void ControlServer::operate(const control::v1::OperationRequest& request, const 
        .length = request.seconds() == 0 ? std::nullopt : std::optional(std::chrono::seconds(request.seconds())),
        .node = printable_line(request.node(), 64),
        .resource = printable_line(request.resource(), 64),
-       .cause = cause_of(request)},
+       .cause = cause_of(request),
+       .without_options = whole.without_options()},
       pools, reply);
 }
 
 void ControlServer::pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, Reply& reply) {
-  const bool is_read_only = request.ticket() != 0 || request.request().has_status() || request.request().has_records();
+  const bool is_read_only = request.ticket() != 0 || request.request().has_status() ||
+                            request.request().has_records() || request.request().has_history();
   if (!is_read_only && !may_act(connection, reply)) return;
   // Readers get half of the relay's tickets, which last for at most this long.
   constexpr std::size_t kMostReaderTickets = 16;
@@ -482,8 +492,10 @@ Reply ControlServer::answer_partner(const Request& request) {
   } else if (request.has_records()) {
     *reply.mutable_records() = records_matching(request.records(), *log_, options_.node);
     reply.mutable_records()->set_now_wall_us(clock_->wall_us());
+  } else if (request.has_history()) {
+    *reply.mutable_history() = handler_->history(request.history());
   } else if (request.operation().action().starts_with("resource-")) {
-    operate(request.operation(), printable_line(request.on_behalf(), kMaxOnBehalfBytes), reply);
+    operate(request, printable_line(request.on_behalf(), kMaxOnBehalfBytes), reply);
   } else {
     set_error(reply, Error::NOT_PERMITTED, "run this command on " + options_.node.text() + " itself");
   }

@@ -45,6 +45,7 @@ class ControlHandler {
   virtual void add_clients(control::v1::StatusReply& /*status*/) {}
   virtual control::v1::FleetReply fleet() = 0;
   virtual control::v1::RailsReply rails() { return {}; }
+  virtual control::v1::HistoryReply history(const control::v1::HistoryRequest& /*request*/) { return {}; }
   virtual CommandReply command(const OperatorCommand& command) = 0;
   // Resets the partner for the cluster. status() shows the progress.
   virtual CommandReply fence_partner(const std::string& by, std::chrono::seconds limit) = 0;
@@ -115,7 +116,7 @@ class ControlServer {
            const google::protobuf::RepeatedPtrField<std::string>& pools, control::v1::Reply& reply);
   void run(OperatorCommand command, const google::protobuf::RepeatedPtrField<std::string>& pools,
            control::v1::Reply& reply);
-  void operate(const control::v1::OperationRequest& request, const std::string& by, control::v1::Reply& reply);
+  void operate(const control::v1::Request& request, const std::string& by, control::v1::Reply& reply);
   void pass_on(const ControlConnection& connection, control::v1::PartnerRequest request, control::v1::Reply& reply);
   void follow(ControlConnection& connection, const control::v1::FollowRequest& request, control::v1::Reply& reply);
   void ended(int fd, ControlConnection::Disposition fate);

@@ -49,7 +49,7 @@ std::string shorter_hold_refusal(const control::v1::Request& request, const cont
     std::string text = hold.text() + (hold.has_left_ns() ? " for longer than that" : " without a time limit");
     if (!hold.by().empty()) text += ", by " + hold.by();
     if (!hold.reason().empty()) text += ": \"" + hold.reason() + "\"";
-    return text + ". End that hold first, or run the command with --shorten";
+    return text + ". End that hold first" + (request.without_options() ? "" : ", or run the command with --shorten");
   }
   return {};
 }

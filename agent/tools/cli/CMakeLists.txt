@@ -5,6 +5,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/daemon_control.cc apply/settling.cc apply/backup_commands.cc apply/backup_file.cc apply/grow_command.cc
           apply/node_growth.cc apply/backup_collection.cc apply/node_restore.cc apply/restore_command.cc apply/shared_disks.cc
           apply/disk_evidence.cc apply/shared_mailboxes.cc mailbox/mailbox_mark.cc setup/lasting_names.cc
+          apply/dashboard_commands.cc apply/dashboard_edit.cc commands/availability_command.cc
           apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
@@ -24,7 +25,7 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
           setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
-        hapair_agent_drbd hapair_agent_health hapair_agent_readiness hapair_agent_reservation PkgConfig::SODIUM
+        hapair_agent_drbd hapair_agent_health hapair_agent_history_views hapair_agent_readiness hapair_agent_reservation PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_agent_rules hapair_agent_type_setup hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
@@ -39,7 +40,7 @@ file(GLOB schemas CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/schema/*.schema
 set_target_properties(hapair PROPERTIES LINK_DEPENDS "${schemas}")
 add_custom_command(TARGET hapair POST_BUILD
   COMMAND protobuf::protoc --include_source_info --include_imports --descriptor_set_out=${CMAKE_CURRENT_BINARY_DIR}/control.described
-          -I ${PROJECT_SOURCE_DIR}/proto rails.proto
+          -I ${PROJECT_SOURCE_DIR}/proto history.proto rails.proto
   COMMAND hapair generate ${words} ${CMAKE_CURRENT_BINARY_DIR}/control.described
   COMMAND ${CMAKE_COMMAND} -E copy ${schemas} ${words}/schema
   VERBATIM)

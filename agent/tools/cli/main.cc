@@ -10,6 +10,7 @@ int main(int argc, char** argv) {
   hapair::cli::CommandLine line;
   add_health(line);
   add_status_commands(line);
+  add_history(line);
   add_acting(line);
   add_pool(line);
   add_share(line);
@@ -24,6 +25,7 @@ int main(int argc, char** argv) {
   add_others(line);
   add_init(line);
   add_apply(line);
+  add_dashboard(line);
   add_join(line);
   add_backup(line);
   add_restore(line);
@@ -36,12 +38,12 @@ int main(int argc, char** argv) {
   hapair::drills::add_commands(line);
   line.add_help();
   line.set_heading("Watch the pair",
-                   {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "metrics"});
+                   {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "history", "metrics"});
   line.set_heading("Move and hold pools",
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby", "pair"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "watchdog", "report", "drill"});
-  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "join", "backup",
-                                         "restore", "prepare", "reload", "restart", "key"});
+  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "dashboard", "join",
+                                         "backup", "restore", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);

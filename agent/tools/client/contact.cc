@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <atomic>
 #include <cstdio>
 
 #include "ccm/base/escape.h"
@@ -33,9 +35,8 @@ std::expected<ControlClient, Failure> connect(const Common& common, Duration wai
   auto client = ControlClient::connect(kUsualSocket);
   // If hapaird is not there either, report the problem with the file.
   if (!client && client.error().exit == Exit::not_running) return std::unexpected(run_dir.error());
-  static bool reported = false;  // report it once per command
-  if (client && !reported) {
-    reported = true;
+  static std::atomic<bool> reported = false;  // report it once per command
+  if (client && !reported.exchange(true)) {
     std::fprintf(stderr, "hapair: %s; using the daemon at %s. Correct the file before hapaird restarts\n",
                  escaped(run_dir.error().text).c_str(), kUsualSocket);
   }
@@ -54,11 +55,13 @@ std::expected<control::v1::Reply, Failure> ask_partner_daemon(const Common& comm
   Request outer;
   outer.set_on_behalf(request.on_behalf());
   *outer.mutable_partner()->mutable_request() = request;
-  for (;; ::usleep(10'000)) {
+  for (unsigned pause_us = 1000;; ::usleep(pause_us), pause_us = std::min(2 * pause_us, 10'000U)) {
     const auto reply = client->ask(outer);
     if (!reply) return std::unexpected(reply.error());
     const control::v1::PartnerReply& passed = reply->partner();
-    if (passed.reply().has_error()) return std::unexpected(Failure{Exit::failed, passed.reply().error().text()});
+    // A release without a history knows no such request.
+    if (passed.reply().has_error())
+      return std::unexpected(Failure{Exit::failed, passed.reply().error().text(), request.has_history()});
     if (passed.has_reply()) return passed.reply();
     if (passed.ticket() == 0) return std::unexpected(Failure{Exit::failed, passed.problem()});
     outer.mutable_partner()->set_ticket(passed.ticket());
@@ -82,8 +85,8 @@ std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string
   }
 }
 
-OptionalStatus optional_status(const Common& common, const control::v1::StatusRequest& parts) {
-  auto client = connect(common, kWaitLimit);
+OptionalStatus optional_status(const Common& common, const control::v1::StatusRequest& parts, Duration wait_limit) {
+  auto client = connect(common, wait_limit);
   if (!client) return std::unexpected(client.error().text);
   Request request;
   *request.mutable_status() = parts;

@@ -39,6 +39,7 @@ std::expected<ControlClient, Failure> connect(const Common& common, Duration wai
 std::expected<ccm::Client, Failure> ccm_client(const Common& common, std::string_view name);
 
 // Gets hapaird's status with a short timeout, for commands that can do without it.
-OptionalStatus optional_status(const Common& common, const control::v1::StatusRequest& parts = {});
+OptionalStatus optional_status(const Common& common, const control::v1::StatusRequest& parts = {},
+                               Duration wait_limit = kWaitLimit);
 
 }  // namespace hapair::cli

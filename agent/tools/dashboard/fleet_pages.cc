@@ -36,6 +36,8 @@ Json unknown(const std::string& page, const std::string& problem) { return {{"pa
 Json row_of(const std::string& page, const Json& status) {
   Json row{{"page", page}, {"problem", ""}};
   for (const char* key : {"pair", "node", "state", "to_do"}) row[key] = text(status, key);
+  const Json health = status.value("health", Json());
+  for (const char* key : {"level", "headline"}) row[key] = text(health, key);
   row["pools"] = Json::array();
   const auto pools = status.find("pools");
   if (pools == status.end() || !pools->is_array()) return row;

@@ -1,18 +1,21 @@
-// Checks names and passwords against the configuration's Argon2 hashes. A check takes 0.1 s of a processor and 64 MiB,
-// so only one runs at a time, and a login that was right is then recognized by a keyed hash.
+// Checks names and passwords against the configuration's Argon2 hashes, and keeps the browsers' sessions. Thread-safe.
 //
-// After a wrong login, all logins from that address are refused for a second. This includes cached logins, because a
-// guess against the cache would otherwise cost nothing.
+// A check takes 0.1 s of a processor and 64 MiB, so only one runs at a time, and a password that was right is then
+// recognized by a keyed hash. After a wrong password, that name is refused from that address for a second. This
+// includes recognized passwords, because a guess against them would otherwise cost nothing. A session is never refused
+// for it.
 #pragma once
 
 #include <sodium.h>
 
 #include <array>
+#include <condition_variable>
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,36 +23,48 @@
 
 namespace hapair::dashboard {
 
+struct Credentials {
+  std::string name;
+  std::string password;
+};
+
 class Login {
  public:
   enum class Answer : std::uint8_t {
     known,
-    missing,  // the request has no credentials
     wrong,
     busy,  // nothing was checked; try again
   };
-  struct Result {
-    Answer answer = Answer::missing;
-    std::string user;  // empty unless it is a configured name
-  };
 
-  explicit Login(std::vector<std::pair<std::string, std::string>> users);
+  explicit Login(const std::vector<std::pair<std::string, std::string>>& users);
   [[nodiscard]] bool needed() const { return !users_.empty(); }
-  // `authorization` is the header's value, and `source` the client's address. Thread-safe.
-  Result check(std::string_view authorization, const std::string& source, Instant now);
+  [[nodiscard]] bool has_user(const std::string& name) const { return users_.contains(name); }
+  // `source` is the client's address.
+  Answer check(const Credentials& given, const std::string& source, Instant now);
 
-  // The hash for "dashboard.users"; empty if there is not enough memory.
-  static std::string hash_of(const std::string& password);
+  // Returns the token. A session ends with this program, or when it is not used for 12 hours.
+  std::string begin_session(const std::string& user, Instant now);
+  std::optional<std::string> user_of(const std::string& token, Instant now);
+  void end_session(const std::string& token);
 
  private:
   using Mark = std::array<std::uint8_t, crypto_generichash_BYTES>;
+  using Attempt = std::pair<std::string, std::string>;  // the source and the name
+  struct Session {
+    std::string user;
+    Instant used;
+  };
+  [[nodiscard]] Mark mark_of(const std::string& secret) const;
 
-  std::vector<std::pair<std::string, std::string>> users_;
+  const std::map<std::string, std::string> users_;
   std::array<std::uint8_t, crypto_generichash_KEYBYTES> key_{};  // random for each run
-  std::mutex mutex_;                                             // guards the members below; not held during a check
-  std::map<Mark, std::string> known_;
-  std::map<std::string, Instant> throttled_until_;  // by source
-  bool checking_ = false;
+  std::timed_mutex checking_;
+  std::mutex mutex_;  // guards the members below; not held during a check
+  std::set<Mark> known_;
+  std::set<Attempt> pending_;
+  std::condition_variable finished_;
+  std::map<Attempt, Instant> throttled_until_;
+  std::map<Mark, Session> sessions_;
 };
 
 }  // namespace hapair::dashboard

@@ -1,14 +1,12 @@
 // hapair-dashboard: this node's web page.
 #include <pthread.h>
 #include <sys/resource.h>
-#include <termios.h>
-#include <unistd.h>
 
 #include <csignal>
 #include <cstdio>
-#include <iostream>
 #include <string>
 
+#include "agent/tools/client/password.h"
 #include "agent/tools/dashboard/dashboard.h"
 #include "ccm/arguments/arguments.h"
 #include "ccm/base/core_dumps.h"
@@ -18,45 +16,15 @@ namespace {
 
 using hapair::agent::load_dashboard_config;
 using hapair::dashboard::Dashboard;
-using hapair::dashboard::Login;
 
 constexpr int kConfiguration = 78;
 constexpr int kNice = 10;  // heartbeats and decisions take priority
 
-// Reads without echo.
-std::string ask_password(const char* prompt) {
-  termios before{};
-  const bool terminal = ::tcgetattr(STDIN_FILENO, &before) == 0;
-  if (terminal) {
-    std::fputs(prompt, stderr);
-    termios silent = before;
-    silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-    ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
-  }
-  std::string password;
-  std::getline(std::cin, password);
-  if (terminal) ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
-  if (terminal) std::fputs("\n", stderr);
-  return password;
-}
-
 int hash_password() {
-  const std::string password = ask_password("Password: ");
-  if (password.empty()) {
-    std::fputs("hapair-dashboard: the password must not be empty\n", stderr);
-    return 1;
-  }
-  if (::isatty(STDIN_FILENO) == 1 && ask_password("Repeat the password: ") != password) {
-    std::fputs("hapair-dashboard: the passwords do not match\n", stderr);
-    return 1;
-  }
-  const std::string hash = ::sodium_init() < 0 ? "" : Login::hash_of(password);
-  if (hash.empty()) {
-    std::fputs("hapair-dashboard: there is not enough memory (64 MiB) for the hash\n", stderr);
-    return 1;
-  }
-  std::printf("%s\n", hash.c_str());
-  return 0;
+  const auto hash = hapair::cli::ask_for_new_password();
+  if (!hash) std::fprintf(stderr, "hapair-dashboard: %s\n", hash.error().c_str());
+  if (hash) std::printf("%s\n", hash->c_str());
+  return hash ? 0 : 1;
 }
 
 }  // namespace

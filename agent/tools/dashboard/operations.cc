@@ -5,7 +5,7 @@
 #include <set>
 #include "agent/core/model/hold_cause.h"
 #include "agent/core/model/transitions.h"
-#include "agent/tools/render/merged_history.h"
+#include "agent/tools/dashboard/access.h"
 #include "ccm/base/enum_text.h"
 
 namespace hapair::dashboard {
@@ -48,17 +48,29 @@ std::string operation_problem(const nlohmann::json& json) {
   return {};
 }
 
-bool partner_serves(const cli::Common& common, const std::string& name) {
-  const cli::OptionalStatus status = cli::optional_status(common);
-  return status && std::ranges::any_of(status->pools(), [&name](const auto& pool) {
-           return pool.name() == name && pool.partner_state() == agent::PoolState::serving;
-         });
-}
-
-cli::Common contact_at(const std::string& socket) {
-  cli::Common common;
-  common.socket = socket;
-  return common;
+std::expected<control::v1::CommandReply, cli::Failure> clean_up(const cli::Common& contact, Request request,
+                                                                const control::v1::PoolStatus& pool) {
+  const std::string only = request.operation().resource();
+  std::string partner_problem;
+  control::v1::CommandReply answer;
+  answer.set_reason(pool.name() + " has no such resource");
+  for (const control::v1::ResourceStatus& resource : pool.resources()) {
+    if (!only.empty() && resource.name() != only) continue;
+    request.mutable_operation()->set_resource(resource.name());
+    const auto own = cli::ask(contact, request);
+    if (!own) return std::unexpected(own.error());
+    answer = own->command();
+    if (!answer.accepted()) return answer;
+    if (!partner_problem.empty()) continue;
+    const auto theirs = cli::ask_partner_daemon(contact, request);
+    if (!theirs || !theirs->command().accepted())
+      partner_problem = theirs ? theirs->command().reason() : theirs.error().text;
+  }
+  if (!answer.accepted()) return answer;
+  answer.set_decision(0);
+  answer.set_reason(partner_problem.empty() ? "both nodes have forgotten the failures"
+                                            : "only this node has forgotten the failures: " + partner_problem);
+  return answer;
 }
 
 }  // namespace
@@ -90,40 +102,35 @@ std::expected<Request, std::string> operation_asked(const std::string& body) {
   return request;
 }
 
-std::expected<control::v1::CommandReply, cli::Failure> run_operation(const std::string& socket,
-                                                                     const Request& request) {
-  const cli::Common common = contact_at(socket);
+std::expected<Order, std::string> order_in(const std::string& route, const std::string& body) {
+  if (route == "operation") {
+    auto request = operation_asked(body);
+    if (!request) return std::unexpected(request.error());
+    return Order{nlohmann::json::parse(body).value("action", ""), std::move(*request)};
+  }
+  if (route != "takeover" && route != "giveback") return std::unexpected("there is no such operation");
+  const PoolsAsked asked = pools_asked(body);
+  if (!asked.problem.empty()) return std::unexpected(asked.problem);
+  Order order{route, {}};
+  (route == "takeover" ? order.request.mutable_takeover()->mutable_pools()
+                       : order.request.mutable_giveback()->mutable_pools())
+      ->Add(asked.pools.begin(), asked.pools.end());
+  return order;
+}
+
+std::expected<control::v1::CommandReply, cli::Failure> run_order(const cli::Common& contact,
+                                                                 const control::v1::StatusReply& status,
+                                                                 const Request& request) {
   const std::string& action = request.operation().action();
-  const bool remote = action == "resource-restart" && partner_serves(common, request.operation().pool());
-  const auto reply = remote ? cli::ask_partner_daemon(common, request) : cli::ask(common, request);
+  const auto pool = std::ranges::find(status.pools(), request.operation().pool(), &control::v1::PoolStatus::name);
+  const bool known = pool != status.pools().end();
+  if (known && action == "resource-cleanup") return clean_up(contact, request, *pool);
+  const bool remote = known && action == "resource-restart" && pool->partner_state() == agent::PoolState::serving;
+  const auto reply = remote ? cli::ask_partner_daemon(contact, request) : cli::ask(contact, request);
   if (!reply) return std::unexpected(reply.error());
   control::v1::CommandReply answer = reply->command();
   if (remote) answer.set_decision(0);  // it is not in this node's event log
-  if (action == "resource-cleanup" && answer.accepted()) {
-    const auto theirs = cli::ask_partner_daemon(common, request);
-    answer.mutable_reason()->append(
-        "; " + (theirs ? theirs->command().reason() : "not on the partner: " + theirs.error().text));
-  }
   return answer;
-}
-
-std::expected<cli::Json, cli::Failure> recent_events(const std::string& socket) {
-  constexpr std::uint32_t kEventsPerNode = 50;
-  const cli::Common common = contact_at(socket);
-  Request request;
-  request.mutable_records()->set_last(kEventsPerNode);
-  const auto own = cli::ask(common, request);
-  if (!own) return std::unexpected(own.error());
-  const std::int64_t asked_us = SystemClock().wall_us();
-  auto theirs = cli::ask_partner_daemon(common, request);
-  if (theirs) cli::align_clock(*theirs->mutable_records(), asked_us, SystemClock().wall_us());
-  cli::Json events = cli::Json::array();
-  for (const cli::NodeEvent& event :
-       cli::merge_events(own->records(), theirs ? theirs->records() : control::v1::RecordsReply())) {
-    events.push_back(cli::json_of(event.record));
-    events.back()["node"] = event.node;
-  }
-  return cli::Json{{"events", std::move(events)}, {"problem", theirs ? "" : theirs.error().text}};
 }
 
 }  // namespace hapair::dashboard

@@ -1,4 +1,4 @@
-// The daily operations of POST /api/operation, and both nodes' events.
+// The daily operations that the page can post.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,16 @@ namespace hapair::dashboard {
 // refused, because ignoring it could change the meaning.
 std::expected<control::v1::Request, std::string> operation_asked(const std::string& body);
 
-// A resource is restarted on the node that serves it, and cleaned up on both.
-std::expected<control::v1::CommandReply, cli::Failure> run_operation(const std::string& socket,
-                                                                     const control::v1::Request& request);
+struct Order {
+  std::string operation;  // as in dashboard.operations
+  control::v1::Request request;
+};
+// `route` is takeover, giveback or operation.
+std::expected<Order, std::string> order_in(const std::string& route, const std::string& body);
 
-// {"events": [...], "problem": "..."}, oldest first. `problem` says why the partner's events are missing.
-std::expected<cli::Json, cli::Failure> recent_events(const std::string& socket);
+// A resource is restarted on the node that serves it. A cleanup covers both nodes, and without a resource all of them.
+std::expected<control::v1::CommandReply, cli::Failure> run_order(const cli::Common& contact,
+                                                                 const control::v1::StatusReply& status,
+                                                                 const control::v1::Request& request);
 
 }  // namespace hapair::dashboard

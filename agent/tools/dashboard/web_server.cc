@@ -1,210 +1,152 @@
 #include "agent/tools/dashboard/web_server.h"
 
-#include <netinet/in.h>
+#include <microhttpd.h>
+#include <netdb.h>
 #include <sys/socket.h>
 
-#include <algorithm>
 #include <array>
-#include <condition_variable>
-#include <cstring>
-#include <deque>
-#include <mutex>
-#include <thread>
-#include <vector>
+#include <optional>
+#include <tuple>
+
+#include "agent/base/os/text.h"
+#include "ccm/base/fd.h"
 
 namespace hapair::dashboard {
 namespace {
 
-constexpr Duration kShutdownGrace = std::chrono::seconds(1);
-constexpr int kBacklog = 128;  // httplib uses 5, but all pages reconnect at once after a restart
+constexpr std::size_t kMaxPemBytes = 1U << 20U;
+constexpr const char* kTlsVersions = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1";
 
-thread_local bool turned_away = false;
-
-// A thread pool with a bounded queue. httplib's own queue is unbounded.
-class BoundedPool final : public httplib::TaskQueue {
- public:
-  explicit BoundedPool(const WebLimits& limits) : most_waiting_(limits.waiting) {
-    for (std::size_t i = 0; i < limits.threads; ++i) threads_.emplace_back([this] { work(); });
+// `ask` is getsockname or getpeername.
+std::pair<std::string, int> socket_end(int fd, int (*ask)(int, sockaddr*, socklen_t*)) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  std::array<char, NI_MAXHOST> host{};
+  std::array<char, NI_MAXSERV> port{};
+  if (ask(fd, reinterpret_cast<sockaddr*>(&address), &size) == 0) {
+    ::getnameinfo(reinterpret_cast<sockaddr*>(&address), size, host.data(), host.size(), port.data(), port.size(),
+                  NI_NUMERICHOST | NI_NUMERICSERV);
   }
-  // The return type of enqueue() is void in cpp-httplib 0.11 and bool in 0.18.
-  using Accepted = decltype(std::declval<httplib::TaskQueue>().enqueue({}));
-  Accepted enqueue(std::function<void()> task) override {
-    take(std::move(task));
-    return static_cast<Accepted>(true);
+  return {host.data(), parse_number<int>(port.data()).value_or(0)};
+}
+
+std::expected<Fd, std::string> listen_on(const std::string& address, std::uint16_t number) {
+  const std::string port = std::to_string(number);
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), port.c_str(), &hints, &found) == 0) {
+    const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owned(found, ::freeaddrinfo);
+    Fd fd(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    const int on = 1;
+    ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    if (::bind(fd.get(), found->ai_addr, found->ai_addrlen) == 0 && ::listen(fd.get(), SOMAXCONN) == 0) return fd;
   }
-  void take(std::function<void()> task) {
-    {
-      const std::scoped_lock lock(mutex_);
-      if (waiting_.size() < most_waiting_) {
-        waiting_.push_back(std::move(task));
-        task = nullptr;
-      }
-    }
-    if (!task) return wake_.notify_one();
-    turned_away = true;
-    task();
-    turned_away = false;
-  }
-  void shutdown() override {
-    {
-      const std::scoped_lock lock(mutex_);
-      ended_ = true;
-    }
-    wake_.notify_all();
-    for (std::thread& thread : threads_) thread.join();
-  }
+  return std::unexpected("cannot listen on " + address + " port " + port +
+                         ": another program uses the port (ss -ltnp 'sport = " + port +
+                         "'), or this node does not have that address; change dashboard.address or dashboard.port");
+}
 
- private:
-  void work() {
-    while (true) {
-      std::unique_lock lock(mutex_);
-      wake_.wait(lock, [this] { return ended_ || !waiting_.empty(); });
-      if (waiting_.empty()) return;
-      const std::function<void()> task = std::move(waiting_.front());
-      waiting_.pop_front();
-      lock.unlock();
-      task();
-    }
-  }
+MHD_Result add_value(void* into, MHD_ValueKind kind, const char* name, const char* value) {
+  static_cast<WebRequest::Values*>(into)->emplace(kind == MHD_HEADER_KIND ? in_lower_case(name) : name,
+                                                  value == nullptr ? "" : value);
+  return MHD_YES;
+}
 
-  std::size_t most_waiting_;
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  std::deque<std::function<void()>> waiting_;
-  bool ended_ = false;
-  std::vector<std::thread> threads_;
-};
+WebRequest request_of(MHD_Connection* connection, const char* path, const char* method) {
+  WebRequest request;
+  request.method = method;
+  request.path = path;
+  MHD_get_connection_values(connection, MHD_HEADER_KIND, add_value, &request.headers);
+  MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add_value, &request.parameters);
+  MHD_get_connection_values(connection, MHD_COOKIE_KIND, add_value, &request.cookies);
+  const int fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+  std::tie(request.ends.client_address, request.ends.client_port) = socket_end(fd, ::getpeername);
+  std::tie(request.ends.server_address, request.ends.server_port) = socket_end(fd, ::getsockname);
+  return request;
+}
 
-// The stream from which httplib reads a request and to which it writes the answer.
-class Conversation final : public httplib::Stream {
- public:
-  Conversation(Wire& wire, const WebLimits& limits, WebCounters& counters)
-      : wire_(&wire), limits_(&limits), counters_(&counters), ask_until_(SystemClock().now() + limits.to_ask) {}
+std::optional<WebResponse> body_refusal(const WebRequest& request, std::size_t limit) {
+  if (request.headers.contains("transfer-encoding")) return refusal(411, "Content-Length is required");
+  if (!request.headers.contains("content-length") ||
+      parse_number<std::size_t>(request.header("content-length")).value_or(limit + 1) <= limit)
+    return std::nullopt;
+  return refusal(413, "the request body is limited to " + std::to_string(limit) + " bytes");
+}
 
-  [[nodiscard]] Instant ask_until() const { return ask_until_; }
-  void give_away() { given_away_ = true; }
-  [[nodiscard]] bool given_away() const { return given_away_; }
-
-  bool is_readable() const override { return true; }
-  bool is_writable() const override { return true; }
-  // Buffers the input, because httplib reads the headers byte by byte.
-  ssize_t read(char* into, std::size_t size) override {
-    if (used_ == held_) {
-      const std::size_t most = std::min(buffer_.size(), limits_->request_bytes - taken_);
-      if (most == 0) ++counters_->oversized;
-      if (most == 0) return -1;
-      held_ = wire_->read(std::span(buffer_).first(most), ask_until_);
-      used_ = 0;
-      taken_ += held_;
-      if (held_ == 0) {
-        if (SystemClock().now() >= ask_until_) ++counters_->slow;
-        return taken_ == 0 ? 0 : -1;
-      }
-    }
-    const std::size_t n = std::min(size, held_ - used_);
-    std::memcpy(into, buffer_.data() + used_, n);
-    used_ += n;
-    return static_cast<ssize_t>(n);
-  }
-  ssize_t write(const char* bytes, std::size_t size) override {
-    if (given_away_) return static_cast<ssize_t>(size);
-    if (!write_until_) write_until_ = SystemClock().now() + limits_->to_read;
-    return wire_->write({bytes, size}, *write_until_) ? static_cast<ssize_t>(size) : -1;
-  }
-  void get_remote_ip_and_port(std::string& ip, int& port) const override { name_of(::getpeername, ip, port); }
-  void get_local_ip_and_port(std::string& ip, int& port) const override { name_of(::getsockname, ip, port); }
-  socket_t socket() const override { return wire_->fd(); }
-
- private:
-  template <class Ask>
-  void name_of(Ask ask, std::string& ip, int& port) const {
-    sockaddr_storage address{};
-    socklen_t size = sizeof address;
-    if (ask(wire_->fd(), reinterpret_cast<sockaddr*>(&address), &size) != 0) return;
-    std::array<char, NI_MAXHOST> host{};
-    std::array<char, NI_MAXSERV> service{};
-    if (::getnameinfo(reinterpret_cast<const sockaddr*>(&address), size, host.data(), host.size(), service.data(),
-                      service.size(), NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
-      return;
-    }
-    ip = host.data();
-    port = std::atoi(service.data());
-  }
-
-  Wire* wire_;
-  const WebLimits* limits_;
-  WebCounters* counters_;
-  Instant ask_until_;
-  std::optional<Instant> write_until_;
-  bool given_away_ = false;
-  std::array<char, 4096> buffer_{};
-  std::size_t held_ = 0;
-  std::size_t used_ = 0;
-  std::size_t taken_ = 0;
-};
-
-thread_local Conversation* conversation = nullptr;
+MHD_Result respond(MHD_Connection* connection, WebResponse response) {
+  MHD_Response* sent =
+      MHD_create_response_from_buffer(response.body.size(), response.body.data(), MHD_RESPMEM_MUST_COPY);
+  if (sent == nullptr) return MHD_NO;
+  for (const auto& [name, value] : response.headers) MHD_add_response_header(sent, name.c_str(), value.c_str());
+  const MHD_Result result = MHD_queue_response(connection, response.status, sent);
+  MHD_destroy_response(sent);
+  return result;
+}
 
 }  // namespace
 
-WebServer::WebServer(WebLimits limits, TlsContext tls, TakeWire take_wire)
-    : limits_(limits), tls_(std::move(tls)), take_wire_(std::move(take_wire)) {
-  new_task_queue = [this] { return new BoundedPool(limits_); };
-  set_payload_max_length(limits_.body_bytes);
-  // Replace httplib's default socket options, which let a second program listen on the same port.
-  set_socket_options([](socket_t socket) {
-    const int on = 1;
-    ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  });
+WebResponse json_response(const cli::Json& json, unsigned status) {
+  return {status, cli::line_of(json), {{"Content-Type", "application/json"}}};
 }
 
-int WebServer::bind(const std::string& address, int port) {
-  const int bound = port == 0 ? bind_to_any_port(address) : bind_to_port(address, port) ? port : -1;
-  if (bound <= 0) return 0;
-  ::listen(svr_sock_, kBacklog);
-  return bound;
-}
+WebResponse refusal(unsigned status, const std::string& why) { return json_response({{"error", why}}, status); }
 
-void WebServer::give_away() {
-  if (conversation != nullptr) conversation->give_away();
-}
-
-bool WebServer::process_and_close_socket(socket_t socket) {
-  Wire wire(Fd(socket), tls_.get());
-  if (turned_away) {
-    ++counters_.turned_away;
-    return false;
-  }
-  Conversation stream(wire, limits_, counters_);
-  if (!wire.greet(stream.ask_until())) return false;
-  conversation = &stream;
-  bool closed = false;
-  const auto prepare = [](httplib::Request& request) {
-    // Compression costs more than it saves here, and the page needs no ranges.
-    request.headers.erase("Accept-Encoding");
-    request.ranges.clear();
-  };
-  // Later versions of cpp-httplib also take the addresses.
-  const bool answered = [&](auto& from) {
-    if constexpr (requires { this->process_request(from, true, closed, prepare); }) {
-      return this->process_request(from, true, closed, prepare);
-    } else {
-      std::string remote;
-      std::string local;
-      int remote_port = 0;
-      int local_port = 0;
-      from.get_remote_ip_and_port(remote, remote_port);
-      from.get_local_ip_and_port(local, local_port);
-      return this->process_request(from, remote, remote_port, local, local_port, true, closed, prepare);
+struct WebServer::Callbacks {
+  // The library calls this for the headers, for each part of the body, and at the end.
+  static MHD_Result on_request(void* context, MHD_Connection* connection, const char* path, const char* method,
+                               const char* /*version*/, const char* data, std::size_t* size, void** state) {
+    const auto& server = *static_cast<WebServer*>(context);
+    if (*state == nullptr) {
+      auto request = std::make_unique<WebRequest>(request_of(connection, path, method));
+      if (auto refused = body_refusal(*request, server.limits_.body_bytes))
+        return respond(connection, std::move(*refused));
+      *state = request.release();
+      return MHD_YES;
     }
-  }(stream);
-  conversation = nullptr;
-  if (stream.given_away()) {
-    take_wire_(std::move(wire));
-  } else {
-    wire.finish(SystemClock().now() + kShutdownGrace);
+    auto& request = *static_cast<WebRequest*>(*state);
+    if (*size == 0) return respond(connection, server.handler_(request));
+    request.body.append(data, std::exchange(*size, 0));
+    return MHD_YES;
   }
-  return answered;
+
+  static void on_end(void* /*context*/, MHD_Connection* /*connection*/, void** state,
+                     MHD_RequestTerminationCode /*why*/) {
+    const std::unique_ptr<WebRequest> request(static_cast<WebRequest*>(std::exchange(*state, nullptr)));
+  }
+};
+
+std::expected<std::unique_ptr<WebServer>, std::string> WebServer::open(const WebOptions& options, Handler handler) {
+  std::unique_ptr<WebServer> server(new WebServer(options.limits, std::move(handler)));
+  const bool tls = !options.certificate.empty();
+  if (tls) {
+    auto certificate = read_file(options.certificate, kMaxPemBytes);
+    auto key = read_file(options.key, kMaxPemBytes);
+    if (!certificate || !key) return std::unexpected(certificate ? key.error() : certificate.error());
+    server->certificate_ = std::move(*certificate);
+    server->key_ = std::move(*key);
+  }
+  auto socket = listen_on(options.address, options.port);
+  if (!socket) return std::unexpected(socket.error());
+  server->port_ = socket_end(socket->get(), ::getsockname).second;
+  // Without TLS, the first MHD_OPTION_END ends the list.
+  server->daemon_ = MHD_start_daemon(
+      MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC | (tls ? MHD_USE_TLS : MHD_NO_FLAG), 0,
+      nullptr, nullptr, Callbacks::on_request, server.get(), MHD_OPTION_LISTEN_SOCKET, socket->release(),
+      MHD_OPTION_NOTIFY_COMPLETED, Callbacks::on_end, nullptr, MHD_OPTION_CONNECTION_LIMIT, options.limits.connections,
+      MHD_OPTION_PER_IP_CONNECTION_LIMIT, options.limits.connections_per_address, MHD_OPTION_CONNECTION_TIMEOUT,
+      options.limits.idle_s, tls ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END, kTlsVersions,
+      MHD_OPTION_HTTPS_MEM_CERT, server->certificate_.c_str(), MHD_OPTION_HTTPS_MEM_KEY, server->key_.c_str(),
+      MHD_OPTION_END);
+  if (server->daemon_ != nullptr) return server;
+  if (!tls) return std::unexpected(errno_text("cannot start the web server"));
+  return std::unexpected(options.certificate + " and " + options.key +
+                         " are not a PEM certificate and its unencrypted key");
+}
+
+WebServer::~WebServer() {
+  if (daemon_ != nullptr) MHD_stop_daemon(daemon_);
 }
 
 }  // namespace hapair::dashboard

@@ -1,55 +1,91 @@
-// Wraps cpp-httplib with limits on request time, request size and concurrent clients. An event stream holds no thread:
-// its connection is handed over once the request is read.
+// An HTTP server on libmicrohttpd, which handles TLS, the connections and their threads.
 #pragma once
 
-#include <httplib.h>
-
-#include <atomic>
 #include <cstddef>
+#include <cstdint>
+#include <expected>
 #include <functional>
+#include <map>
+#include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
-#include "agent/tools/dashboard/wire.h"
+#include "agent/tools/dashboard/local_user.h"
+#include "agent/tools/render/json.h"
+
+struct MHD_Daemon;
 
 namespace hapair::dashboard {
 
-struct WebLimits {
-  std::size_t threads = 16;
-  std::size_t waiting = 512;          // connections that wait for a thread; further ones are closed
-  std::size_t request_bytes = 65536;  // with its headers
-  std::size_t body_bytes = 4096;
-  Duration to_ask = std::chrono::seconds(5);    // from the connect until the request is complete
-  Duration to_read = std::chrono::seconds(10);  // for the answer
-};
+struct WebRequest {
+  using Values = std::multimap<std::string, std::string>;
 
-// Refusals by kind, since the start.
-struct WebCounters {
-  std::atomic<std::uint64_t> turned_away{0};  // the queue was full
-  std::atomic<std::uint64_t> slow{0};         // the request did not come in time
-  std::atomic<std::uint64_t> oversized{0};
-};
+  std::string method;
+  std::string path;
+  Values headers;  // their names are in lower case
+  Values parameters;
+  Values cookies;
+  std::string body;
+  TcpEnds ends;
 
-class WebServer final : public httplib::Server {
- public:
-  using TakeWire = std::function<void(Wire)>;
-
-  WebServer(WebLimits limits, TlsContext tls, TakeWire take_wire);
-  // Returns the port, or 0 on failure. `port` 0 picks any.
-  int bind(const std::string& address, int port);
-  // Call from a handler. No answer is sent, and `take_wire` gets the connection after the handler returns.
-  static void give_away();
-
-  [[nodiscard]] bool has_tls() const { return tls_ != nullptr; }
-  [[nodiscard]] const WebLimits& limits() const { return limits_; }
-  [[nodiscard]] WebCounters& counters() { return counters_; }
+  // These are empty unless the name occurs exactly once.
+  [[nodiscard]] std::string header(const std::string& name) const { return only(headers, name); }
+  [[nodiscard]] std::string parameter(const std::string& name) const { return only(parameters, name); }
+  [[nodiscard]] std::string cookie(const std::string& name) const { return only(cookies, name); }
 
  private:
-  bool process_and_close_socket(socket_t socket) override;
+  static std::string only(const Values& values, const std::string& name) {
+    return values.count(name) == 1 ? values.find(name)->second : "";
+  }
+};
+
+struct WebResponse {
+  unsigned status = 200;
+  std::string body{};
+  std::map<std::string, std::string> headers{};
+};
+
+WebResponse json_response(const cli::Json& json, unsigned status = 200);
+WebResponse refusal(unsigned status, const std::string& why);
+
+struct WebLimits {
+  unsigned connections = 256;  // each has a thread; further ones are closed
+  unsigned connections_per_address = 128;
+  unsigned idle_s = 10;
+  std::size_t body_bytes = 4096;
+};
+
+struct WebOptions {
+  std::string address;
+  std::uint16_t port = 0;     // 0: any
+  std::string certificate{};  // the names of PEM files; empty: no TLS
+  std::string key{};
+  WebLimits limits{};
+};
+
+class WebServer {
+ public:
+  // It is called from many threads, with the whole body.
+  using Handler = std::function<WebResponse(const WebRequest&)>;
+
+  static std::expected<std::unique_ptr<WebServer>, std::string> open(const WebOptions& options, Handler handler);
+  WebServer(const WebServer&) = delete;
+  WebServer& operator=(const WebServer&) = delete;
+  ~WebServer();
+
+  [[nodiscard]] int port() const { return port_; }
+
+ private:
+  struct Callbacks;
+  WebServer(WebLimits limits, Handler handler) : limits_(limits), handler_(std::move(handler)) {}
 
   WebLimits limits_;
-  TlsContext tls_;
-  TakeWire take_wire_;
-  WebCounters counters_;
+  Handler handler_;
+  std::string certificate_;
+  std::string key_;
+  MHD_Daemon* daemon_ = nullptr;
+  int port_ = 0;
 };
 
 }  // namespace hapair::dashboard

@@ -51,6 +51,8 @@ bool lists_named_counts(const FieldDescriptor& field) {
 Json json_of(const Message& message) {
   Json out = Json::object();
   const auto* descriptor = message.GetDescriptor();
+  // A growing object would copy its values.
+  out.get_ref<Json::object_t&>().reserve(static_cast<std::size_t>(descriptor->field_count()));
   for (int i = 0; i < descriptor->field_count(); ++i) {
     const FieldDescriptor* field = descriptor->field(i);
     Json& into = out[field->name()];

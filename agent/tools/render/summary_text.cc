@@ -14,24 +14,6 @@ namespace {
 
 using control::v1::PoolSummary;
 using google::protobuf::RepeatedPtrField;
-using TableRow = std::vector<std::string>;
-
-// The first row is the heading.
-std::string table_text(const std::vector<TableRow>& rows, const Style& style) {
-  std::vector<std::size_t> widths(rows.front().size());
-  for (const TableRow& row : rows) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns_of(row[i]));
-  }
-  std::string out;
-  for (const TableRow& row : rows) {
-    std::string text;
-    for (std::size_t i = 0; i < row.size(); ++i) text += row[i] + std::string(widths[i] + 2 - columns_of(row[i]), ' ');
-    text.erase(text.find_last_not_of(' ') + 1);
-    out += (out.empty() ? toned(text, Tone::dim, style) : text) + "\n";
-  }
-  return out;
-}
-
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
 Tone service_tone(const std::string& state) {
@@ -80,6 +62,21 @@ std::string attention_text(const RepeatedPtrField<control::v1::HealthFinding>& f
 }
 
 }  // namespace
+
+std::string table_text(const std::vector<TableRow>& rows, const Style& style) {
+  std::vector<std::size_t> widths(rows.front().size());
+  for (const TableRow& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns_of(row[i]));
+  }
+  std::string out;
+  for (const TableRow& row : rows) {
+    std::string text;
+    for (std::size_t i = 0; i < row.size(); ++i) text += row[i] + std::string(widths[i] + 2 - columns_of(row[i]), ' ');
+    text.erase(text.find_last_not_of(' ') + 1);
+    out += (out.empty() ? toned(text, Tone::dim, style) : text) + "\n";
+  }
+  return out;
+}
 
 std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& style) {
   std::vector<TableRow> rows{{"POOL", "NODE", "STATE", "SERVICE", "ADDRESS", "CLIENTS", "HOME"}};

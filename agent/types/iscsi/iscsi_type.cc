@@ -89,6 +89,9 @@ class DebianIscsi final : public ResourceType {
     if (implementation == "lio-t") needs.insert({Need::Kind::program, "targetcli", "targetcli-fb"});
     if (implementation == "tgt") needs.insert({Need::Kind::program, "tgtadm", "tgt"});
   }
+  Lines exports(const ResourceConfig& resource) const override {
+    return is_lun() ? Lines{resource.parameter("lun") + " " + resource.parameter("path")} : Lines{};
+  }
   // Its first step changes the target.
   void rehearse(const ResourceConfig&, Rehearsal&) const override {}
 

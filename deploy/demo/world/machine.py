@@ -314,6 +314,8 @@ class Machine:
 
     def _forget_life(self):
         """The kernel gives the numbers of its loop devices and namespaces to whoever asks next, who may be the partner."""
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(self.layout.agent_socket(self.node))  # it names a process ID, which another node may get
         self.devices = {}
         self.pid_namespace = self.mount_namespace = None
         self._release_pid_namespace()

@@ -111,8 +111,8 @@ class Storm(Processes):
         return [["sh", "-c", f"mkdir {i} && cd {i} && {STORM}"] for i in range(os.cpu_count())]
 
 
-# Each stays open and is read to its end.
-VISIT = """import selectors, socket, sys, time
+# Each polls the status, as a page does.
+VISIT = """import http.client, socket, sys, time
 port, count = int(sys.argv[1]), int(sys.argv[2])
 while True:
     try:
@@ -120,15 +120,12 @@ while True:
         break
     except ConnectionRefusedError:
         time.sleep(0.05)
-waiting = selectors.DefaultSelector()
-for _ in range(count):
-    page = socket.create_connection(("127.0.0.1", port))
-    page.sendall(b"GET /events HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\n\\r\\n")
-    waiting.register(page, selectors.EVENT_READ)
+pages = [http.client.HTTPConnection("127.0.0.1", port) for _ in range(count)]
 while True:
-    for key, _ in waiting.select():
-        if not key.fileobj.recv(1 << 16):
-            sys.exit("a page lost its connection")
+    for page in pages:
+        page.request("GET", "/api/status")
+        page.getresponse().read()
+    time.sleep(0.5)
 """
 
 

@@ -1,6 +1,6 @@
 if(NOT threads_only)
   foreach(folder core config storage types types/example types/reservation proof/corosync proof/gate
-                 health/metrics tools/render tools/cli tools/drills)
+                 health/metrics history tools/render tools/cli tools/drills)
     add_subdirectory(${folder})
   endforeach()
   if(HAPAIR_DASHBOARD)

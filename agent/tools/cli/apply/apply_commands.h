@@ -18,6 +18,7 @@ Exit apply_request(const Common& common, const PairContact& pair, const std::exp
 void add_apply(CommandLine& line);
 void add_join(CommandLine& line);
 void add_share(CommandLine& line);
+void add_dashboard(CommandLine& line);
 void add_backup(CommandLine& line);
 void add_restore(CommandLine& line);
 // These add `grow`, and `add` and `remove`, to the group `hapair pool`.

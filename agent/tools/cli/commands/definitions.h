@@ -18,6 +18,7 @@ void add_watchdog(CommandLine& line);
 void add_init(CommandLine& line);
 void add_prepare(CommandLine& line);
 void add_health(CommandLine& line);
+void add_history(CommandLine& line);
 void add_pool(CommandLine& line);
 void add_pair(CommandLine& line);
 void add_standby(CommandLine& line);

@@ -88,7 +88,8 @@ Exit generate(const CommandLine& line, const std::string& folder, const std::str
                                            {"hapair.1", manual_page(line.words(), version())}};
   for (const auto& [name, message] :
        {std::pair("status", "StatusReply"), std::pair("fleet", "FleetReply"), std::pair("health", "Health"),
-        std::pair("rails", "Rails"), std::pair("pool-list", "PoolList"), std::pair("pool-status", "PoolDetails")}) {
+        std::pair("history", "Availability"), std::pair("rails", "Rails"), std::pair("pool-list", "PoolList"),
+        std::pair("pool-status", "PoolDetails")}) {
     std::string command = name;
     std::ranges::replace(command, '-', ' ');
     const auto schema = message_schema(proto, message, fmt::format("hapair {} --json", command));

@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "agent/tools/client/length.h"
+#include "agent/tools/history/explanation.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/merged_history.h"
 #include "agent/tools/render/otherwise.h"
@@ -19,23 +20,6 @@ using control::v1::RecordsReply;
 using control::v1::RecordsRequest;
 
 constexpr std::uint32_t kEventsShown = 50;
-
-// Filters by time on this node, after converting the partner's times, because its clock may differ.
-std::expected<RecordsReply, Failure> partner_events(const Common& common, const RecordsRequest& filter) {
-  control::v1::Request request;
-  *request.mutable_records() = filter;
-  request.mutable_records()->clear_since_wall_us();
-  const std::int64_t asked_us = SystemClock().wall_us();
-  auto reply = ask_partner_daemon(common, request);
-  if (!reply) return std::unexpected(reply.error());
-  RecordsReply& records = *reply->mutable_records();
-  align_clock(records, asked_us, SystemClock().wall_us());
-  auto& all = *records.mutable_records();
-  all.erase(all.begin(), std::ranges::find_if(all, [&filter](const auto& record) {
-              return record.wall_us() >= filter.since_wall_us();
-            }));
-  return std::move(records);
-}
 
 void print_record(const Common& common, const control::v1::RecordEntry& record, const Style& style) {
   print(common.json ? line_of(json_of(record)) : event_line(record, style));
@@ -69,32 +53,16 @@ void print_other_decisions(const std::vector<std::uint64_t>& decisions, std::uin
 }  // namespace
 
 Exit show_why(const Common& common, std::uint64_t decision) {
-  control::v1::Request request;
-  request.mutable_records();
-  const auto reply = ask(common, request);
-  if (!reply) return complain(common, reply.error());
-  const RecordsReply& records = reply->records();
-  const auto decisions = decisions_in(records);
-  if (decision == 0) decision = default_decision(records);
-  const auto chosen = records_of(records, decision);
-  if (chosen.empty()) {
-    const std::string which = decision == 0 ? "the event log has no decisions yet"
-                                            : fmt::format("decision {} is not in the event log", decision);
-    return complain(common, {Exit::failed, which + "; hapair events lists what is kept"});
-  }
-  const OptionalStatus agent = optional_status(common);
-  const std::string arbiter = agent ? agent->arbiter() : "";
-  const RecordsReply partner = related_events(chosen, partner_events(common, {}).value_or(RecordsReply()));
+  const auto found = explain(common, AskedNode::own, decision);
+  if (!found) return complain(common, found.error());
   if (common.json) {
-    Json json = why_json(records, decision, arbiter);
-    Json& theirs = json["partner_records"] = Json::array();
-    for (const auto& record : partner.records()) theirs.push_back(json_of(record));
-    print_json(json);
+    print_json(found->json());
     return Exit::ok;
   }
   const Style style = style_of_terminal();
-  print(why_text(records, decision, style, partner) + preconditions_text(otherwise(chosen, arbiter), style));
-  print_other_decisions(decisions, decision);
+  print(why_text(found->records, found->decision, style, found->related) +
+        preconditions_text(otherwise(records_of(found->records, found->decision), found->arbiter), style));
+  print_other_decisions(decisions_in(found->records), found->decision);
   return Exit::ok;
 }
 

@@ -6,7 +6,8 @@ function closed(dialog) {
   return new Promise((done) => dialog.addEventListener("close", () => done(dialog.returnValue), { once: true }));
 }
 
-async function choose(title, operations) {
+async function choose(title, operations, note) {
+  say(byId("menu-note"), note);
   say(byId("menu-title"), title);
   byId("menu-items").replaceChildren(...operations.map((each, i) => Object.assign(make("button", "", each.label), { value: String(i) })));
   const chosen = await closed(byId("menu"));
@@ -42,25 +43,24 @@ async function showFenceTest() {
   let devices = [];
   do {
     await new Promise((done) => setTimeout(done, 250));
-    devices = (await (await fetch("api/status")).json()).fence_health;
+    devices = (await fetchJson("status")).fence_health;
   } while (devices.some((device) => device.testing));
   showAnswer(devices.some((device) => device.needs_repair) ? "bad" : "blue",
     `Fence test: ${devices.map((device) => `${device.name} is ${device.health}${device.problem && ` (${device.problem})`}`).join("; ")}.`);
 }
 
+// Only hapaird's own answer, or an error before the request reached it, is a refusal.
 async function send(chosen, body) {
+  const waiting = setTimeout(() => showAnswer("wary", `${chosen.label}: no answer yet.`), 1000);
   try {
-    const response = await fetch(`api/${chosen.path}`, {
-      method: "POST", headers: { "Content-Type": "application/json", "X-Hapair-Token": greeting.token }, body: JSON.stringify(body),
-    });
-    const reply = await response.json();
-    if (!response.ok || !reply.accepted) return showAnswer("bad", `Refused: ${reply.reason || reply.error}`);
+    const { code, data: reply } = await request(chosen.path, { body }).finally(() => clearTimeout(waiting));
+    if (code === 504) throw new Error(reply.error);
+    if (code !== 200) return showAnswer("bad", `Refused: ${reply.reason || reply.error}`);
     if (body.action === "fence-test") return await showFenceTest();
     showAnswer("blue", reply.decision ? `${chosen.label}: started, decision ${reply.decision}.` : `${chosen.label}: ${reply.reason}.`);
     opensNext = reply.decision;
-    loadEvents();
   } catch (error) {
-    showAnswer("bad", `No answer (${error.message}). Check the pool's state before you try again.`);
+    showAnswer("wary", `${chosen.label}: no answer yet, so the result is unknown. Check the pair's state before you try again. (${error.message})`);
   }
 }
 

@@ -9,11 +9,8 @@ function createDrill(drill) {
 }
 
 function showDrill(li, drill) {
-  const when = new Date(drill.began_wall_us / 1000);
-  const time = li.querySelector("time");
   tone(li, drill.ok ? "good" : "bad");
-  say(time, when.toLocaleString([], { dateStyle: "medium", timeStyle: "short" }));
-  time.dateTime = when.toISOString();
+  showTime(li.querySelector("time"), drill.began_wall_us);
   const facts = [drill.ok ? "as expected" : "not as expected"];
   if (drill.verdict_ms !== null) facts.push(`detected after ${shortTime(drill.verdict_ms * NS_PER_MS)}`);
   if (drill.outage_ms !== null) facts.push(drill.outage_ms > 0 ? `client outage of ${shortTime(drill.outage_ms * NS_PER_MS)}` : "no client outage");
@@ -21,10 +18,8 @@ function showDrill(li, drill) {
 }
 
 async function loadDrills() {
-  if (document.hidden) return;
-  const answer = await fetch("api/drills").catch(() => null);
-  if (!answer?.ok) return;
-  const drills = await answer.json();
+  const drills = await fetchJson("drills").catch(() => null);
+  if (!drills) return;
   byId("no-drills").hidden = drills.length > 0;
   reconcile(byId("drill-list"), drills, (drill) => drill.drill, createDrill, showDrill);
 }

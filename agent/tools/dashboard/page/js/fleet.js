@@ -1,23 +1,24 @@
 // --- the fleet, where this node is in one ---
 
 function fleetTone(node) {
-  if (node.lost || node.conflict) return "bad";
-  return nodeTone(node.state);
-}
-
-function showFleet(event) {
-  if (!greeting.fleet_pages) drawFleet(JSON.parse(event.data), "reported through Corosync");
+  if (node.lost || node.conflict || node.level === "critical") return "bad";
+  return node.level === "warning" ? "wary" : nodeTone(node.state);
 }
 
 // The nodes whose pages the configuration names: this node's page asks theirs.
+function fleetOfPages(rows) {
+  const nodes = rows.map((row) => (row.problem ? { pair: "", node: new URL(row.page).hostname, pools: [], ...row, lost: true } : row));
+  const trouble = (node) => node.problem || (node.level && node.level !== "ok" ? `${node.level}: ${node.headline}` : node.to_do);
+  return { on: true, nodes, attention: nodes.filter(trouble).map((node) => `${node.node}: ${trouble(node)}`), problem: "" };
+}
+
 async function loadFleet() {
-  if (document.hidden || !greeting.fleet_pages) return;
-  const answer = await fetch("api/fleet-pages").catch(() => null);
-  if (!answer?.ok) return;
-  const rows = await answer.json();
-  const nodes = rows.map((row) => (row.problem ? { pair: "", node: new URL(row.page).hostname, state: row.problem, pools: [], ...row, lost: true } : row));
-  const attention = nodes.filter((node) => node.problem || node.to_do).map((node) => `${node.node}: ${node.problem || node.to_do}`);
-  drawFleet({ on: true, nodes, attention, problem: "" }, "reported by their dashboards");
+  try {
+    if (greeting.fleet_pages) drawFleet(fleetOfPages(await fetchJson("fleet-pages")), "reported by their dashboards");
+    else drawFleet(await fetchJson("fleet"), "reported through Corosync");
+  } catch (error) {
+    if (!byId("fleet").hidden) drawFleet({ on: true, nodes: [], attention: [], problem: `The fleet's state is unknown: ${error.message}` });
+  }
 }
 
 function drawFleet(fleet, source) {
@@ -37,8 +38,8 @@ function drawFleet(fleet, source) {
   reconcile(byId("fleet-nodes"), fleet.nodes, (node) => node.page || `${node.pair} ${node.node}`, create, (li, node) => {
     tone(li, fleetTone(node));
     say(li.children[0], node.pair ? `${node.pair} · ${node.node}` : node.node);
-    say(li.children[1].lastChild, node.lost ? "lost" : node.state.replaceAll("-", " "));
+    say(li.children[1].lastChild, node.lost ? "unknown" : node.state.replaceAll("-", " ") + (node.level && node.level !== "ok" ? `, ${node.level}` : ""));
     const served = node.pools.filter((pool) => pool.state === "serving").map((pool) => pool.name);
-    say(li.children[2], served.length ? `${node.lost ? "served" : "serves"} ${listed(served)}` : "serves no pool");
+    say(li.children[2], served.length ? `${node.lost ? "last served" : "serves"} ${listed(served)}` : node.lost ? "its pools are unknown" : "serves no pool");
   });
 }

@@ -13,6 +13,10 @@ function make(tag, classes, ...children) {
   element.append(...children);
   return element;
 }
+function table(headings, rows, caption) {
+  const head = make("tr", "", ...headings.map((text) => Object.assign(make("th", "", text), { scope: "col" })));
+  return make("table", "", caption ? make("caption", "", caption) : "", make("thead", "", head), make("tbody", "", ...rows));
+}
 function dot() {
   const element = make("span", "dot");
   element.setAttribute("aria-hidden", "true");

@@ -6,8 +6,6 @@ function showVerdict() {
   tone(byId("verdict"), value);
   say(byId("verdict-word"), `${status.partner} ${word}`);
   say(byId("verdict-since"), partner.since_ns > 0 ? `${partner.verdict} for ${duration(status.now_ns - partner.since_ns)}` : partner.verdict);
-  const history = remember("suspicion", partner.suspicion);
-  plot(byId("suspicion"), history, 1.3, partner.suspicion >= 1 ? colours.bad : colours.blue, 1);
   // What has no time was true all along.
   const create = () => make("li", "", make("b"), make("span", "fact"), make("span", "dim"));
   reconcile(byId("evidence"), partner.because, (evidence, i) => i, create, (li, evidence) => {
@@ -41,11 +39,9 @@ function channelsOf(ccm) {
 }
 
 function createChannel() {
-  const canvas = make("canvas", "plot");
-  canvas.setAttribute("role", "img");
   const word = make("span", "word", dot(), make("span", "state"));
   const numbers = make("div", "numbers", make("b"), make("span"));
-  return make("li", "", make("div", "", make("div", "name"), word), canvas, numbers, make("p", "note"));
+  return make("li", "", make("div", "", make("div", "name"), word), numbers, make("p", "note"));
 }
 
 function showChannel(li, channel) {
@@ -55,13 +51,7 @@ function showChannel(li, channel) {
   li.title = channel.kind;
   const beats = rate(channel.key, channel.beats);
   const alive = channel.good && channel.trip > 0;
-  say(li.querySelector("b"), alive ? shortTime(channel.mean) : "\u2013");
+  say(li.querySelector("b"), alive ? shortTime(channel.mean) : "unknown");
   say(li.querySelector(".numbers span"), beats === null ? channel.kind : `${Math.round(beats)} heartbeats/s`);
   say(li.querySelector(".note"), channel.note);
-  const history = remember(channel.key, alive ? channel.trip : null);
-  const highest = history.map((sample) => sample[1] || 0).sort((a, b) => a - b)[Math.floor(history.length * 0.98)];
-  const canvas = li.querySelector("canvas");
-  plot(canvas, history, Math.max(highest * 1.3, 1), colours.blue);
-  const label = `Round trip of ${channel.name} over the last two minutes`;
-  if (canvas.getAttribute("aria-label") !== label) canvas.setAttribute("aria-label", label);
 }

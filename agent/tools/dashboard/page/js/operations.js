@@ -1,6 +1,6 @@
 // --- the operations that a node or a pool offers, each with what clients will notice ---
 /* global greeting, summaryOf */
-/* exported moveOf, nodeOperations, poolOperations */
+/* exported moveOf, nodeNote, nodeOperations, poolOperations */
 
 const PAUSE = "Clients pause for a few seconds, and then continue.";
 
@@ -39,14 +39,22 @@ function poolOperations(pool) {
       here === pool.home ? "Clients notice nothing." : `The pool returns to ${pool.home} soon, unless giveback is disabled. ${PAUSE}`, of("pool-clear")),
     pool.stopped
       ? operation(`Start ${name}`, "Clients can use the pool again.", of("pool-start"))
-      : operation(`Stop ${name}`, "Clients hang or get errors until the pool is started again. Neither node starts it, even after a reboot.", of("pool-stop"), { hold: true }),
+      : operation(`Stop ${name}`, "Clients hang or get errors until the pool is started again. Neither node starts it before the end that you choose here, even after a reboot.", of("pool-stop"), { hold: true }),
     pool.maintenance
       ? operation(`End maintenance of ${name}`, "Monitoring and failover resume. Clients pause only if a resource must be restarted.", of("pool-maintenance-off"))
       : operation(`Start maintenance of ${name}`, "Clients notice nothing now, but the pool is not monitored and does not fail over.", of("pool-maintenance-on"), { hold: true }),
     here && operation(`Restart a resource of ${name}`, `The resource and those that depend on it restart on ${here}. ${PAUSE}`, of("resource-restart"), { resources }),
     operation(`Clean up ${name}`, "Both nodes forget the pool's failures and retry now. A working pool keeps running, but a postponed giveback may follow.",
-      of("resource-cleanup"), { resources }),
+      of("resource-cleanup")),
   ].filter(isAllowed);
+}
+
+// Maintenance and the fence test belong to one node's hapaird.
+function nodeNote(node) {
+  if (node === status.node) return "";
+  const inMaintenance = status.inhibitions.some((each) => each.what === "partner-maintenance");
+  return inMaintenance ? `${node} is in maintenance. End that on its own dashboard, or run there: hapair maintenance off`
+    : `To start maintenance of ${node} or test its fence devices, open its own dashboard.`;
 }
 
 function nodeOperations(node) {

@@ -2,6 +2,20 @@
 
 const poolNamed = (name) => status.pools.find((pool) => pool.name === name);
 
+// By pool, from both nodes' history, so that both pages show the same: its node, and since when it has served there.
+let ages = new Map();
+const loadAgeRecord = pairLoader((record) => {
+  ages = new Map((record?.pools ?? []).map(({ name, periods }) => {
+    const known = periods.filter((period) => period.state !== "unknown");
+    const { node } = known.at(-1) ?? {};
+    const before = known.findLastIndex((period) => period.node !== node);
+    const since = known[before + 1]?.from_wall_us;
+    const exact = known[before]?.to_wall_us === since;
+    return [name, { node, exact, sinceMs: Date.now() - (record.to_wall_us - since) / 1000 }];
+  }));
+});
+const loadAges = () => loadAgeRecord("history?brief");
+
 function actionButton(classes, text, act) {
   const button = make("button", classes, text);
   button.type = "button";
@@ -9,8 +23,8 @@ function actionButton(classes, text, act) {
   return button;
 }
 
-function menuButton(name, operations) {
-  const button = actionButton("more", "Actions", () => choose(name, operations()));
+function menuButton(name, operations, note = () => "") {
+  const button = actionButton("more", "Actions", () => choose(name, operations(), note()));
   button.setAttribute("aria-label", `Actions for ${name}`);
   return button;
 }
@@ -22,7 +36,7 @@ function createNode(node) {
   const phases = make("ol", "phases", ...PHASES.map(() => make("li")));
   phases.setAttribute("aria-hidden", "true");
   const word = make("span", "word", dot(), make("span", "state"));
-  const head = make("div", "node-head", make("h2"), word, make("span", "dim"), menuButton(node.name, () => nodeOperations(node.name)));
+  const head = make("div", "node-head", make("h2"), word, make("span", "dim"), menuButton(node.name, () => nodeOperations(node.name), () => nodeNote(node.name)));
   return make("article", "card", head, phases, make("p", "phase"), make("ul", "pools"));
 }
 
@@ -31,7 +45,7 @@ function showNode(card, node) {
   tone(card, node.tone);
   say(card.querySelector(".state"), node.word);
   say(card.querySelector(".node-head .dim"), node.note);
-  card.querySelector(".node-head .more").hidden = !offersMenus();
+  card.querySelector(".node-head .more").hidden = !offersMenus() || (nodeOperations(node.name).length === 0 && !nodeNote(node.name));
   const reached = PHASES.indexOf(node.phase);
   card.querySelector(".phases").hidden = !node.booting;
   card.querySelectorAll(".phases li").forEach((li, i) => li.classList.toggle("reached", i <= reached));
@@ -43,7 +57,7 @@ function showNode(card, node) {
 function createPool(pool) {
   const buttons = [actionButton("move", "", () => confirmAndSend(moveOf(poolNamed(pool.name)))), menuButton(pool.name, () => poolOperations(poolNamed(pool.name)))];
   const word = make("span", "word", dot(), make("span", "state"));
-  return make("li", "pool", make("div", "pool-head", make("h3", "", pool.name), word, ...buttons), make("p", "service"), make("p", "facts"), make("p", "reason"), make("ul", "resources"));
+  return make("li", "pool", make("div", "pool-head", make("h3", "", poolLink(pool.name)), word, ...buttons), make("p", "service"), make("p", "facts"), make("p", "reason"), make("ul", "resources"));
 }
 
 function showPool(li, pool) {
@@ -56,14 +70,15 @@ function showPool(li, pool) {
     pool.pinned_to && `pinned to ${pool.pinned_to}`, pool.maintenance && "in maintenance"];
   say(li.querySelector(".service"), service.filter(Boolean).join(" · "));
   const facts = [nodeOf(pool) === pool.home ? "at home" : `home is ${pool.home}`];
-  if (pool.since_ns > 0) facts.push(`for ${duration(status.now_ns - pool.since_ns)}`);
+  const age = ages.get(pool.name);
+  if (summary.state === "serving" && age?.node === summary.node) facts.push(`on ${age.node} for ${age.exact ? "" : "at least "}${duration((Date.now() - age.sinceMs) * NS_PER_MS)}`);
   if (pool.giveback_due_ns !== null) facts.push(`giveback in ${duration(pool.giveback_due_ns - status.now_ns)}`);
   if (pool.leased) facts.push("under a lease");
   if (pool.expiry_ns !== null) facts.push(`the partner's lease expires in ${duration(pool.expiry_ns - status.now_ns)}`);
   facts.push(`epoch ${pool.epoch}`);
   say(li.querySelector(".facts"), facts.join(" · "));
   say(li.querySelector(".reason"), ["serving", "recovering", "stopped"].includes(summary.state) ? "" : pool.reason);
-  li.querySelector(".more").hidden = !offersMenus();
+  li.querySelector(".more").hidden = !offersMenus() || poolOperations(pool).length === 0;
   const button = li.querySelector(".move");
   const move = moveOf(pool);
   button.hidden = !greeting.actions || !isAllowed(move);
@@ -71,8 +86,7 @@ function showPool(li, pool) {
   // Of a pool that is elsewhere nothing runs here, and that is no news.
   const shown = HERE.includes(pool.state) ? pool.resources : [];
   reconcile(li.querySelector(".resources"), shown, (resource) => resource.name, () => make("li", "", dot(), make("span")), (item, resource) => {
-    const tones = { running: "good", failed: "bad", stopped: "none", unknown: "none" };
-    tone(item, tones[resource.state] || "wary");
+    tone(item, resourceTone(resource.state));
     item.classList.toggle("busy", resource.state === "starting" || resource.state === "stopping");
     say(item.lastChild, resource.state === "running" ? resource.name : `${resource.name} ${resource.state}`);
   });

@@ -26,11 +26,15 @@ function headline() {
   return [value, text.replace(/^(the|an) /, (word) => word[0].toUpperCase() + word.slice(1)), detail];
 }
 
+function holdSentence(hold) {
+  const until = hold.left_ns === null ? "with no time limit" : `for another ${duration(hold.left_ns)}`;
+  return `${hold.text} ${until}${hold.reason && `: ${hold.reason}`}${hold.by && `, set by ${hold.by}`}`;
+}
+
 function showHolds() {
   reconcile(byId("holds"), status.health.holds, (hold) => `${hold.kind} ${hold.subject}`, () => make("li", "", make("b", "", "Hold:"), " ", make("span")), (li, hold) => {
-    const until = hold.left_ns === null ? "with no time limit" : `for another ${duration(hold.left_ns)}`;
     tone(li, "wary");
-    say(li.lastChild, `${hold.text} ${until}${hold.reason && `: ${hold.reason}`}${hold.by && `, set by ${hold.by}`}`);
+    say(li.lastChild, holdSentence(hold));
   });
   const uncovered = status.health.uncovered;
   const details = byId("uncovered");

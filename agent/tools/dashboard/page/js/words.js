@@ -38,6 +38,9 @@ const POOL_WORDS = {
 const HERE = ["claiming", "fencing", "acquiring", "starting", "serving", "stopping", "releasing", "failed"];
 const SETTLED = ["serving", "elsewhere"];
 
+const severityTone = (severity) => ({ error: "bad", warning: "wary" })[severity] || "none";
+const resourceTone = (state) => ({ running: "good", failed: "bad", stopped: "none", unknown: "none" })[state] || "wary";
+const otherNode = (name) => (name === status.node ? status.partner : status.node);
 function nodeTone(state) {
   if (state === "serving" || state === "idle") return "good";
   return ["failed", "offline", "isolated"].includes(state) ? "bad" : "wary";
@@ -54,5 +57,6 @@ function poolWord(pool) {
   const { state, node } = summaryOf(pool);
   if (state === "moving") return POOL_WORDS[node === status.node ? pool.state : pool.partner_state] || state;
   if (HERE.includes(pool.state) && ["not-served", "unknown"].includes(state)) return POOL_WORDS[pool.state];
-  return { serving: "served", stopped: "stopped by an operator", "not-served": "not served", unknown: "not known to be served" }[state] || state;
+  const stop = status.health.holds.find((hold) => hold.kind === "stopped" && hold.subject === pool.name);
+  return { serving: "served", stopped: `stopped by ${stop?.by || "an operator"}`, "not-served": "not served", unknown: "not known to be served" }[state] || state;
 }

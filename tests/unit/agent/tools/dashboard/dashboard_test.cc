@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <httplib.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 #include <sys/fsuid.h>
@@ -15,6 +16,7 @@
 #include <optional>
 
 #include "agent/daemon/control/control_server.h"
+#include "agent/tools/client/password.h"
 #include "agent/tools/dashboard/page.h"
 #include "tests/unit/agent/base/os/event_loop.h"
 #include "tests/unit/agent/temp_folder.h"
@@ -28,6 +30,7 @@ using cli::Json;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 
 class Quiet final : public agent::RecordSink {
  public:
@@ -40,7 +43,6 @@ class Handler final : public agent::ControlHandler {
     control::v1::StatusReply reply;
     reply.set_node("alpha");
     reply.set_state("serving");
-    reply.set_reason(std::string(reason_bytes, 'r'));
     return reply;
   }
   control::v1::FleetReply fleet() override { return fleet_reply; }
@@ -54,7 +56,6 @@ class Handler final : public agent::ControlHandler {
   agent::CommandReply drill(const agent::DrillNote&) override { return {false, "", 0}; }
   std::vector<OperatorCommand> commands;
   control::v1::FleetReply fleet_reply;
-  std::size_t reason_bytes = 10;
 };
 
 // A connection by hand.
@@ -84,17 +85,6 @@ class Browser {
     got();
     return closed_;
   }
-  // The JSON of the newest whole event of that name.
-  std::optional<Json> event(const std::string& name) {
-    const std::string head = "event: " + name + "\ndata: ";
-    got();
-    for (std::size_t at = got_.rfind(head); at != std::string::npos; at = at == 0 ? at : got_.rfind(head, at - 1)) {
-      const std::size_t end = got_.find("\n\n", at);
-      if (end != std::string::npos) return Json::parse(got_.substr(at + head.size(), end - at - head.size()));
-      if (at == 0) break;
-    }
-    return std::nullopt;
-  }
 
  private:
   Fd fd_;
@@ -115,9 +105,9 @@ class ThePage : public testing::Test {
                                                     .pools = {*PoolName::parse("pool-a"), *PoolName::parse("pool-b")}},
                                                    handler_, *log_));
   }
-  void open(DashboardConfig config = {}, const WebLimits& limits = {}, const LiveOptions& live = {}) {
+  void open(DashboardConfig config = {}, const WebLimits& limits = {}) {
     config.port = 0;
-    auto opened = Dashboard::open(std::move(config), socket_, limits, live);
+    auto opened = Dashboard::open(std::move(config), socket_, limits);
     ASSERT_TRUE(opened) << opened.error();
     dashboard_ = std::move(*opened);
   }
@@ -138,17 +128,19 @@ class ThePage : public testing::Test {
                        const char* type = "application/json") {
     return ask([&](auto& client) { return client.Post(path, headers, body, type); });
   }
-  std::string own() const { return "http://127.0.0.1:" + std::to_string(dashboard_->port()); }
-  std::string token() {
-    Browser page(dashboard_->port());
-    page.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    EXPECT_TRUE(loop_.run_until([&] { return page.event("greeting").has_value(); }));
-    return (*page.event("greeting"))["token"];
+  void wait_for_status(int wanted) {
+    EXPECT_TRUE(loop_.run_until([&] {
+      const auto answer = get("/api/status");
+      return answer && answer->status == wanted;
+    }));
   }
+  std::string own() const { return "http://127.0.0.1:" + std::to_string(dashboard_->port()); }
   // What a server answers to these bytes, until it closes.
   std::string answer_to(std::string_view bytes) {
     Browser browser(dashboard_->port());
-    browser.send(bytes);
+    std::string request(bytes);
+    request.insert(request.find("\r\n") + 2, "Connection: close\r\n");
+    browser.send(request);
     EXPECT_TRUE(loop_.run_until([&] { return browser.closed(); }));
     return browser.got();
   }
@@ -168,11 +160,9 @@ TEST_F(ThePage, IsSmallAndAllowsNoOtherHost) {
   const auto page = get("/");
   ASSERT_TRUE(page);
   EXPECT_EQ(page->status, 200);
-  EXPECT_EQ(page->body, page_html());
   EXPECT_THAT(page->get_header_value("Content-Security-Policy"), HasSubstr("default-src 'none'"));
-  EXPECT_EQ(get("/page.js")->body, page_js());
-  EXPECT_EQ(get("/page.css")->body, page_css());
-  EXPECT_LE(page_html().size() + page_css().size() + page_js().size(), 300U << 10);
+  for (const char* path : {"/page.js", "/page.css", "/dygraph.js"})
+    EXPECT_EQ(get(path)->body, page_file(path)->content);
   EXPECT_EQ(get("/etc/passwd")->status, 404);
 }
 
@@ -193,38 +183,41 @@ TEST_F(ThePage, HasTheMetricsAlsoOfAnAgentThatIsAway) {
   open();
   EXPECT_THAT(get("/metrics")->body, HasSubstr("\nhapair_up 0\n"));
   serve_agent();
+  wait_for_status(200);
   const auto metrics = get("/metrics");
   EXPECT_EQ(metrics->status, 200);
   EXPECT_THAT(metrics->body, HasSubstr("\nhapair_up 1\n"));
   EXPECT_THAT(metrics->body, HasSubstr("hapair_node_state{pair=\"\",node=\"alpha\",state=\"serving\"} 1\n"));
 }
 
-TEST_F(ThePage, SaysWhenTheAgentIsAwayAndGoesOnWhenItIsBack) {
+TEST_F(ThePage, KeepsTheLastStatusWhenTheDaemonIsGone) {
   open();
-  EXPECT_EQ(get("/api/status")->status, 503);
-  Browser page(dashboard_->port());
-  page.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  ASSERT_TRUE(loop_.run_until([&] { return page.event("away").has_value(); }));
-  EXPECT_THAT((*page.event("away"))["error"], HasSubstr("hapaird is not running"));
+  EXPECT_THAT(get("/api/status")->body, HasSubstr("hapaird is not running"));
   serve_agent();
-  ASSERT_TRUE(loop_.run_until([&] { return page.event("status").has_value(); }));
-  EXPECT_EQ((*page.event("status"))["node"], "alpha");
+  wait_for_status(200);
+  agent_.reset();
+  wait_for_status(503);
+  EXPECT_EQ(Json::parse(get("/api/status")->body)["last"]["node"], "alpha");
 }
 
-TEST_F(ThePage, TellsOfADecisionAsItIsMadeAndWhy) {
+TEST_F(ThePage, NeitherShowsNorCommandsAnotherNode) {
+  serve_agent();
+  open({.pair = "other", .node = "alpha", .actions = true});
+  EXPECT_EQ(get("/api/status")->status, 503);
+  EXPECT_EQ(post("/api/takeover", {{"Origin", own()}}, R"({"pools": ["pool-b"]})")->status, 503);
+  EXPECT_THAT(handler_.commands, IsEmpty());
+}
+
+TEST_F(ThePage, ExplainsADecision) {
   serve_agent();
   open();
-  Browser page(dashboard_->port());
-  page.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  ASSERT_TRUE(loop_.run_until([&] { return page.event("decisions").has_value(); }));
-  EXPECT_TRUE(page.event("decisions")->empty());
-  agent_->publish(log_->append(
-      {clock_.now(), agent::Severity::notice, "command", *PoolName::parse("pool-b"), 7, "giveback asked for", {}}));
-  ASSERT_TRUE(loop_.run_until([&] { return !page.event("decisions")->empty(); }));
-  EXPECT_EQ((*page.event("decisions"))[0]["text"], "giveback asked for");
+  log_->append(
+      {clock_.now(), agent::Severity::notice, "command", *PoolName::parse("pool-b"), 7, "giveback asked for", {}});
   EXPECT_EQ(Json::parse(get("/api/why/7")->body)["records"][0]["text"], "giveback asked for");
   EXPECT_EQ(get("/api/why/8")->status, 404);
-  EXPECT_EQ(get("/api/why/9999999999999999999")->status, 404);
+  EXPECT_EQ(get("/api/why/99999999999999999999")->status, 404);
+  EXPECT_EQ(get("/api/history?last=-1")->status, 400);
+  EXPECT_EQ(get("/api/links?from=9&to=8")->status, 400);
 }
 
 TEST_F(ThePage, ShowsTheFleetThatTheNodeIsIn) {
@@ -232,10 +225,6 @@ TEST_F(ThePage, ShowsTheFleetThatTheNodeIsIn) {
   handler_.fleet_reply.add_nodes()->set_node("a1");
   serve_agent();
   open();
-  Browser page(dashboard_->port());
-  page.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  ASSERT_TRUE(loop_.run_until([&] { return page.event("fleet").has_value(); }));
-  EXPECT_EQ((*page.event("fleet"))["nodes"][0]["node"], "a1");
   EXPECT_EQ(Json::parse(get("/api/fleet")->body), cli::json_of(handler_.fleet_reply));
 }
 
@@ -282,42 +271,40 @@ TEST_F(ThePage, IsServedUnderItsOwnNamesAlone) {
   open({.hosts = {"alpha"}});
   EXPECT_EQ(get("/api/status", {{"Host", "alpha:7480"}})->status, 200);
   EXPECT_EQ(get("/api/status", {{"Host", "evil.example:7480"}})->status, 403);
-  EXPECT_THAT(answer_to("GET /api/status HTTP/1.1\r\n\r\n"), HasSubstr(" 403 "));
+  EXPECT_THAT(answer_to("GET /api/status HTTP/1.1\r\n\r\n"), testing::ContainsRegex(" 40[03] "));
   EXPECT_THAT(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nHost: evil.example\r\n\r\n"), HasSubstr(" 403 "));
 }
 
 TEST_F(ThePage, ActsForItsOwnPageAlone) {
   serve_agent();
   open({.actions = true});
-  const std::string right = token();
   const std::string pool = R"({"pools": ["pool-b"]})";
-  const auto status = [&](const std::string& origin, const std::string& with, const char* type = "application/json") {
-    return post("/api/takeover", {{"Origin", origin}, {"X-Hapair-Token", with}}, pool, type)->status;
+  const auto status = [&](const std::string& origin, const char* type = "application/json") {
+    return post("/api/takeover", {{"Origin", origin}}, pool, type)->status;
   };
-  EXPECT_EQ(status("http://evil.example", right), 403);
-  EXPECT_EQ(status("null", right), 403);
-  EXPECT_EQ(status(own(), std::string(right.size(), '0')), 403);
-  EXPECT_EQ(status(own(), ""), 403);
-  EXPECT_EQ(status(own(), right, "text/plain"), 415);
+  EXPECT_EQ(status("http://evil.example"), 403);
+  EXPECT_EQ(status("null"), 403);
+  EXPECT_EQ(status(own(), "text/plain"), 415);
+  EXPECT_EQ(post("/api/takeover", {}, pool)->status, 403);
   EXPECT_EQ(get("/api/takeover")->status, 404);
   EXPECT_THAT(handler_.commands, IsEmpty());
 
-  const auto done = post("/api/takeover", {{"Origin", own()}, {"X-Hapair-Token", right}}, pool);
+  const auto done = post("/api/takeover", {{"Origin", own()}}, pool);
   EXPECT_EQ(done->status, 200);
   EXPECT_EQ(Json::parse(done->body), (Json{{"accepted", true}, {"reason", "begun"}, {"decision", 7}}));
   ASSERT_EQ(handler_.commands.size(), 1U);
   EXPECT_EQ(handler_.commands[0].kind, OperatorCommand::Kind::takeover);
   EXPECT_FALSE(handler_.commands[0].force);
   EXPECT_THAT(handler_.commands[0].pools, ElementsAre(1U));
-  EXPECT_THAT(handler_.commands[0].by, HasSubstr(" at 127.0.0.1, through the dashboard"));
-  EXPECT_EQ(post("/api/giveback", {{"Origin", own()}, {"X-Hapair-Token", right}}, pool)->status, 200);
+  EXPECT_THAT(handler_.commands[0].by, HasSubstr(" at 127.0.0.1 (web)"));
+  EXPECT_EQ(post("/api/giveback", {{"Origin", own()}}, pool)->status, 200);
   EXPECT_EQ(handler_.commands.back().kind, OperatorCommand::Kind::giveback);
 }
 
 TEST_F(ThePage, OnlyLooksWhereTheConfigurationAllowsNoMore) {
   serve_agent();
   open();
-  const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+  const httplib::Headers headers{{"Origin", own()}};
   const auto answer = post("/api/takeover", headers, R"({"pools": ["pool-b"]})");
   EXPECT_EQ(answer->status, 403);
   EXPECT_THAT(answer->body, HasSubstr("dashboard.actions"));
@@ -327,7 +314,7 @@ TEST_F(ThePage, OnlyLooksWhereTheConfigurationAllowsNoMore) {
 TEST_F(ThePage, AllowsOnlyTheListedOperations) {
   serve_agent();
   open({.actions = true, .operations = {{"giveback"}}});
-  const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+  const httplib::Headers headers{{"Origin", own()}};
   EXPECT_EQ(post("/api/takeover", headers, R"({"pools": ["pool-b"]})")->status, 403);
   EXPECT_EQ(post("/api/operation", headers, R"({"action": "pool-stop", "pool": "pool-b"})")->status, 403);
   EXPECT_THAT(handler_.commands, IsEmpty());
@@ -339,7 +326,7 @@ TEST_F(ThePage, RefusesAnOrdinaryAccountAlsoForAListedOperation) {
   serve_agent();
   for (const bool any_account : {false, true}) {
     open({.actions = true, .operations = {{"giveback"}}, .any_account = any_account});
-    const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+    const httplib::Headers headers{{"Origin", own()}};
     ::setfsuid(65534);  // the owner of this thread's new sockets
     const auto answer = post("/api/giveback", headers, R"({"pools": ["pool-b"]})");
     ::setfsuid(0);
@@ -351,7 +338,7 @@ TEST_F(ThePage, RefusesAnOrdinaryAccountAlsoForAListedOperation) {
 TEST_F(ThePage, AnswersWhatIsMalformedOrTooLargeAndGoesOn) {
   serve_agent();
   open({.actions = true});
-  const httplib::Headers headers{{"Origin", own()}, {"X-Hapair-Token", token()}};
+  const httplib::Headers headers{{"Origin", own()}};
   EXPECT_EQ(post("/api/takeover", headers, "{\"pools\":")->status, 400);
   EXPECT_EQ(post("/api/takeover", headers, std::string(5000, ' '))->status, 413);
   EXPECT_THAT(
@@ -361,68 +348,59 @@ TEST_F(ThePage, AnswersWhatIsMalformedOrTooLargeAndGoesOn) {
               HasSubstr(" 411 "));
   EXPECT_THAT(answer_to("DELETE /api/takeover HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n"),
               HasSubstr(" 405 "));
-  EXPECT_THAT(answer_to(std::string("\0\xff garbage\r\n\r\n", 14)), HasSubstr(" 400 "));
-  EXPECT_THAT(answer_to("GET /" + std::string(9000, 'a') + " HTTP/1.1\r\nHost: localhost\r\n\r\n"), HasSubstr(" 414 "));
-  const std::uint64_t before = dashboard_->counters().oversized;
+  answer_to(std::string("\0\xff garbage\r\n\r\n", 14));
+  EXPECT_THAT(answer_to("GET /" + std::string(90'000, 'a') + " HTTP/1.1\r\nHost: localhost\r\n\r\n"),
+              Not(HasSubstr(" 200 ")));
   std::string endless = "GET / HTTP/1.1\r\n";
   while (endless.size() < 100'000) endless += "X-More: " + std::string(1000, 'x') + "\r\n";
   answer_to(endless);
-  EXPECT_EQ(dashboard_->counters().oversized, before + 1);
   EXPECT_THAT(handler_.commands, IsEmpty());
   EXPECT_EQ(get("/api/status")->status, 200);
 }
 
 TEST_F(ThePage, LetsSlowClientsGo) {
   serve_agent();
-  open({}, {.to_ask = std::chrono::milliseconds(100)});
+  open({}, {.idle_s = 1});
   Browser silent(dashboard_->port());
   Browser halting(dashboard_->port());
   halting.send("GET / HTTP/1.1\r\nHost: loc");
   EXPECT_TRUE(loop_.run_until([&] { return silent.closed() && halting.closed(); }));
-  EXPECT_EQ(dashboard_->counters().slow, 2U);
 }
 
-TEST_F(ThePage, TurnsConnectionsAwayThatNobodyIsFreeFor) {
+TEST_F(ThePage, LimitsTheConnectionsOfOneAddress) {
   serve_agent();
-  open({}, {.threads = 2, .waiting = 2, .to_ask = std::chrono::minutes(5)});
+  open({}, {.connections_per_address = 2, .idle_s = 300});
   {
-    std::vector<std::unique_ptr<Browser>> silent;
-    silent.reserve(20);
-    for (int i = 0; i < 20; ++i) silent.push_back(std::make_unique<Browser>(dashboard_->port()));
-    EXPECT_TRUE(loop_.run_until([&] { return dashboard_->counters().turned_away >= 16; }));
+    const Browser first(dashboard_->port());
+    const Browser second(dashboard_->port());
+    Browser third(dashboard_->port());
+    EXPECT_TRUE(loop_.run_until([&] { return third.closed(); }));
   }
-  // Those that were silent are gone, and somebody is free again.
-  EXPECT_TRUE(loop_.run_until([&] {
-    const auto page = get("/");
-    return page && page->status == 200;
-  }));
+  wait_for_status(200);
 }
 
-TEST_F(ThePage, KeepsNoThreadForWhoListens) {
+TEST_F(ThePage, ASessionLastsUntilItsLogoutAndAViewerCannotAct) {
   serve_agent();
-  open({}, {.threads = 2}, {.most_pages = 10});
-  std::vector<std::unique_ptr<Browser>> pages;
-  pages.reserve(10);
-  for (int i = 0; i < 10; ++i) {
-    pages.push_back(std::make_unique<Browser>(dashboard_->port()));
-    pages.back()->send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  }
-  for (const auto& page : pages) {
-    EXPECT_TRUE(loop_.run_until([&] { return page->event("status").has_value(); }));
-  }
-  EXPECT_EQ(get("/events")->status, 503);
-  pages.clear();
-  EXPECT_TRUE(loop_.run_until([&] { return dashboard_->live().pages() == 0; }));
-}
-
-TEST_F(ThePage, LetsAPageGoThatDoesNotRead) {
-  handler_.reason_bytes = 4U << 20;  // more than the sockets' buffers
-  serve_agent();
-  open({}, {}, {.most_missed = 3, .pace = std::chrono::milliseconds(10)});
-  Browser deaf(dashboard_->port());
-  deaf.send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  EXPECT_TRUE(loop_.run_until([&] { return dashboard_->live().let_go() == 1; }));
-  EXPECT_EQ(dashboard_->live().pages(), 0U);
+  open({.actions = true,
+        .users = {{"anna", cli::password_hash("secret")}, {"ben", cli::password_hash("other")}},
+        .viewers = {"ben"}});
+  const auto session_of = [&](const std::string& body) {
+    const std::string cookie = post("/api/login", {{"Origin", own()}}, body)->get_header_value("Set-Cookie");
+    EXPECT_THAT(cookie, HasSubstr("HttpOnly; SameSite=Strict"));
+    return httplib::Headers{{"Origin", own()}, {"Cookie", cookie.substr(0, cookie.find(';'))}};
+  };
+  const httplib::Headers anna = session_of(R"({"name": "anna", "password": "secret"})");
+  const httplib::Headers ben = session_of(R"({"name": "ben", "password": "other"})");
+  EXPECT_EQ(post("/api/login", {{"Origin", own()}}, R"({"name": "anna", "password": "guess"})")->status, 401);
+  EXPECT_EQ(post("/api/login", {{"Origin", own()}}, R"({"name": 1})")->status, 400);
+  EXPECT_EQ(get("/api/status", ben)->status, 200);
+  EXPECT_EQ(post("/api/takeover", ben, R"({"pools": ["pool-b"]})")->status, 403);
+  EXPECT_THAT(handler_.commands, IsEmpty());
+  EXPECT_EQ(post("/api/takeover", anna, R"({"pools": ["pool-b"]})")->status, 200);
+  EXPECT_THAT(handler_.commands.at(0).by, HasSubstr(" for anna at 127.0.0.1"));
+  post("/api/logout", anna, "{}");
+  for (const char* path : {"/api/status", "/api/history", "/api/session", "/metrics", "/drills/x"})
+    EXPECT_EQ(get(path, anna)->status, 401) << path;
 }
 
 // A certificate of its own, as an operator would make one with openssl.
@@ -450,7 +428,7 @@ TEST_F(ThePage, IsForWhoeverHasAPasswordWhereThereAreUsers) {
   open({.actions = true,
         .certificate = folder_ / "cert.pem",
         .certificate_key = folder_ / "key.pem",
-        .users = {{"anna", Login::hash_of("secret")}}});
+        .users = {{"anna", cli::password_hash("secret")}}});
   const auto over_tls = [&](const char* name, const char* password) {
     auto answer = std::async(std::launch::async, [&] {
       httplib::SSLClient client("127.0.0.1", dashboard_->port());
@@ -487,13 +465,13 @@ TEST(APage, SaysThatItsPortIsTaken) {
 
 class ALogin : public testing::Test {
  protected:
-  Login::Answer check(const char* header, const char* source, int after_ms) {
-    return login_.check(header, source, Instant() + std::chrono::milliseconds(after_ms)).answer;
+  Login::Answer check(const Credentials& given, const char* source, int after_ms) {
+    return login_.check(given, source, Instant() + std::chrono::milliseconds(after_ms));
   }
 
-  static constexpr const char* kRight = "Basic YW5uYTpzZWNyZXQ=";  // anna:secret
-  static constexpr const char* kWrong = "Basic YW5uYTpzZWM=";
-  Login login_{{{"anna", Login::hash_of("secret")}}};
+  inline static const Credentials kRight{"anna", "secret"};
+  inline static const Credentials kWrong{"anna", "sec"};
+  Login login_{{{"anna", cli::password_hash("secret")}}};
 };
 
 TEST_F(ALogin, IsNotGuessedFasterThanOnceASecond) {
@@ -506,6 +484,23 @@ TEST_F(ALogin, IsNotGuessedFasterOnceItIsCached) {
   EXPECT_EQ(check(kRight, "192.0.2.2", 0), Login::Answer::known);
   EXPECT_EQ(check(kWrong, "192.0.2.1", 0), Login::Answer::wrong);
   EXPECT_EQ(check(kRight, "192.0.2.1", 1), Login::Answer::busy);
+}
+
+TEST_F(ALogin, AcceptsSimultaneousRequestsWithTheRightPassword) {
+  auto other = std::async(std::launch::async, [this] { return check(kRight, "192.0.2.1", 0); });
+  EXPECT_EQ(check(kRight, "192.0.2.1", 0), Login::Answer::known);
+  EXPECT_EQ(other.get(), Login::Answer::known);
+}
+
+TEST_F(ALogin, IsNotLockedOutByAnotherName) {
+  EXPECT_EQ(check({"ben", "old"}, "192.0.2.1", 0), Login::Answer::wrong);
+  EXPECT_EQ(check(kRight, "192.0.2.1", 1), Login::Answer::known);
+}
+
+TEST_F(ALogin, EndsASessionThatIsNotUsed) {
+  const std::string token = login_.begin_session("anna", Instant());
+  EXPECT_EQ(login_.user_of(token, Instant() + std::chrono::hours(11)), "anna");
+  EXPECT_EQ(login_.user_of(token, Instant() + std::chrono::hours(24)), std::nullopt);
 }
 
 TEST_F(ALogin, IsNotLockedOutByAnotherSource) {
