@@ -19,7 +19,7 @@ struct Tier {
   std::int64_t step_s;
   std::int64_t rows;  // for each link
 };
-constexpr std::array<Tier, 3> kTiers{{{1, 3900}, {30, 8 * 2880}, {600, 91 * 144}}};
+constexpr std::array<Tier, 3> kTiers{{{1, 3900}, {30, 8L * 2880}, {600, 91L * 144}}};
 
 constexpr std::int64_t kMostSpans = 40'000;
 constexpr std::int64_t kMostPages = 10'500;  // of 4 KiB; beyond that, the oldest events are removed

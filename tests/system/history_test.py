@@ -1,3 +1,4 @@
+#!/usr/bin/python3 -B
 import sys
 import time
 from pathlib import Path
