@@ -57,6 +57,10 @@ class Released(Mixed):
             self.pair.wait_all_on(survivor)
             victim.fault("power-on")
             self.pair.wait_home()
+        history = self.alpha.ask("history")
+        self.assertIn("beta stopped responding", [outage["cause"] for outage in history["pools"][1]["outages"]])
+        self.assertEqual(history["problems"], ["the partner's history is missing: its release keeps no history"]
+                         if "hapaird" in self.old_programs else [])
         self.pair.verify()
 
 
