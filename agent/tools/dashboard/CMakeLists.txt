@@ -11,4 +11,4 @@ set_source_files_properties(page.cc PROPERTIES
   COMPILE_DEFINITIONS "HAPAIR_PAGE=\"${CMAKE_CURRENT_SOURCE_DIR}/page\";HAPAIR_DYGRAPHS=\"${HAPAIR_DYGRAPHS}\""
   OBJECT_DEPENDS "${page_files}")
 
-hapair_program(hapair-dashboard IN agent/dashboard FRONT_END HEADERS protobuf json SOURCES main.cc LINKS hapair_ccm_version hapair_agent_dashboard hapair_arguments)
+hapair_program(hapair-dashboard IN agent/dashboard FRONT_END HEADERS protobuf json SOURCES main.cc LINKS PkgConfig::SYSTEMD hapair_ccm_version hapair_agent_dashboard hapair_arguments)

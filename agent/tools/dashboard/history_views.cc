@@ -16,6 +16,7 @@ using cli::Json;
 using history::v1::Query;
 
 constexpr std::int64_t kUsPerSecond = 1'000'000;
+constexpr std::uint32_t kUsualEvents = 50;
 constexpr std::uint32_t kLongestPeriodS = 90 * 86400;
 
 std::uint32_t count_in(const WebRequest& request, const char* name, std::uint32_t otherwise) {
@@ -73,6 +74,26 @@ Json series_json(const history::v1::LinkSeries& series) {
           {"silence_ms", list(series.silence_ms())}};
 }
 
+Json events_json(const control::v1::RecordsReply& own, const control::v1::RecordsReply& partner) {
+  Json events = Json::array();
+  for (const cli::NodeEvent& event : cli::merge_events(own, partner)) {
+    events.push_back(cli::json_of(event.record));
+    events.back()["node"] = event.node;
+  }
+  return events;
+}
+
+// The event logs are in memory, so this also works for a node whose history does not.
+WebResponse latest_events(const cli::Common& contact) {
+  control::v1::Request request;
+  request.mutable_records()->set_last(kUsualEvents);
+  const auto own = cli::ask(contact, request);
+  if (!own) return refusal(503, own.error().text);
+  const auto theirs = cli::partner_events(contact, request.records());
+  return json_response({{"events", events_json(own->records(), theirs.value_or(control::v1::RecordsReply()))},
+                        {"problem", theirs ? "" : theirs.error().text}});
+}
+
 Json node_view(const std::string& node, const cli::OptionalStatus& status, const std::string& name) {
   if (!status) return {{"node", node}, {"status", nullptr}, {"problem", status.error()}};
   const auto pool = std::ranges::find(status->pools(), name, &control::v1::PoolStatus::name);
@@ -116,6 +137,7 @@ WebResponse links_view(const ViewRequest& request) {
 
 WebResponse events_view(const ViewRequest& request) {
   const WebRequest& web = request.web;
+  if (web.parameters.empty()) return latest_events(request.contact);
   const auto period = period_of(web, SystemClock().wall_us());
   if (!period) return period.error();
   if (const std::string node = web.parameter("node");
@@ -123,7 +145,7 @@ WebResponse events_view(const ViewRequest& request) {
     return refusal(400, "this pair has no such node");
   Query query = query_for(*period);
   history::v1::EventFilter& filter = *query.mutable_events();
-  filter.set_last(count_in(web, "count", 50));
+  filter.set_last(count_in(web, "count", kUsualEvents));
   filter.set_text(web.parameter("text"));
   filter.set_pool(web.parameter("pool"));
   filter.set_problems(web.parameters.contains("problems"));
@@ -137,12 +159,8 @@ WebResponse events_view(const ViewRequest& request) {
     logs.at(i).set_node(node.node());
     logs.at(i++).mutable_records()->Swap(node.mutable_events());
   }
-  Json events = Json::array();
-  for (const cli::NodeEvent& event : cli::merge_events(logs[0], logs[1])) {
-    events.push_back(cli::json_of(event.record));
-    events.back()["node"] = event.node;
-  }
-  return json_response({{"events", std::move(events)}, {"more", more}, {"problem", joined(stored->problems, "; ")}});
+  return json_response(
+      {{"events", events_json(logs[0], logs[1])}, {"more", more}, {"problem", joined(stored->problems, "; ")}});
 }
 
 WebResponse why_view(const ViewRequest& request, const std::string& decision) {

@@ -22,7 +22,7 @@ WebResponse availability_view(const ViewRequest& request);
 // {"from_wall_us", "to_wall_us", "nodes": [{"node", "links"}], "problems"}, with about `points` points for each link.
 WebResponse links_view(const ViewRequest& request);
 // {"events", "more", "problem"}, oldest first. The filters are `text`, `pool`, `node` and `problems`, and `count` is
-// the limit for each node.
+// the limit for each node. Without any parameter, it has the end of each event log, and no "more".
 WebResponse events_view(const ViewRequest& request);
 // What `hapair why --json` prints on `node`, which is this one by default.
 WebResponse why_view(const ViewRequest& request, const std::string& decision);

@@ -1,6 +1,7 @@
 // hapair-dashboard: this node's web page.
 #include <pthread.h>
 #include <sys/resource.h>
+#include <systemd/sd-daemon.h>
 
 #include <csignal>
 #include <cstdio>
@@ -76,6 +77,7 @@ int main(int argc, char** argv) {
   }
   std::printf("hapair-dashboard: %s\n", (*dashboard)->url().c_str());
   std::fflush(stdout);
+  ::sd_notify(0, "READY=1");
   int number = 0;
   ::sigwait(&ends, &number);
   return 0;

@@ -83,5 +83,9 @@ def scenario(folder, built, preset):
             expect(account == "hapair-dashboard", f"{server.node}'s dashboard runs under its own account")
         watch_in_browser(lab, pair)
         lab.alpha.hapair("history")
+        lab.alpha.must("echo other | hapair dashboard add-user helpdesk --view-only", 2 * LONG_S)
+        lab.beta.must("systemctl disable --now hapair-dashboard", LONG_S)
+        lab.alpha.hapair("dashboard remove-user helpdesk")
+        expect(lab.beta.run("systemctl is-active hapair-dashboard")[0] != 0, "removing a user starts no dashboard")
         pair.verify()
     return 0

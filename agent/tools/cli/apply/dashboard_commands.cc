@@ -77,7 +77,11 @@ std::expected<void, std::string> check_dashboard_node(const Common& common) {
 }
 
 // Lets the dashboard's account read its files, and restarts it. Its sessions end.
-std::expected<void, std::string> start_dashboard(const Common& common) {
+std::expected<void, std::string> start_dashboard(const Common& common, bool only_if_running) {
+  if (only_if_running) {
+    const auto done = output_of_tool({"systemctl", "try-restart", "hapair-dashboard.service"});
+    return done ? std::expected<void, std::string>() : std::unexpected(done.error());
+  }
   if (auto checked = check_dashboard_node(common); !checked) return checked;
   struct stat file{};
   if (::stat(common.config.c_str(), &file) == 0 && (file.st_mode & (S_IRGRP | S_IROTH)) == 0 &&
@@ -95,24 +99,26 @@ void print_dashboard_addresses(const Common& common, const PairContact& pair) {
   const auto config = agent::load_dashboard_config(common.config);
   if (!config) return;
   for (const std::string& node : {pair.own.node, pair.partner.name()})
-    print(fmt::format("https://{}:{}/\n", agent::is_loopback(config->address) ? "localhost" : node, config->port));
+    print(fmt::format("{}://{}:{}/\n", config->certificate.empty() ? "http" : "https",
+                      agent::is_loopback(config->address) ? "localhost" : node, config->port));
   if (const auto print_of =
           output_of_tool({"openssl", "x509", "-noout", "-fingerprint", "-sha256", "-in", config->certificate}))
     print("If the browser does not trust the certificate, compare its " + *print_of + "\n");
 }
 
 Exit apply_dashboard(const Common& common, const PairContact& pair, const std::string& text,
-                     const ApplyOptions& options) {
+                     const ApplyOptions& options, bool only_if_running) {
   const Exit applied = apply_request(common, pair, request_for(common, pair, text), options);
   if (applied != Exit::ok || options.dry_run) return applied;
-  const auto here = start_dashboard(common);
+  const auto here = start_dashboard(common, only_if_running);
   const agent::ProcessResult there =
-      PartnerShell(common, options.via, pair.partner.name()).run({"dashboard-start"}, "", 3 * kDashboardStepTimeout);
+      PartnerShell(common, options.via, pair.partner.name())
+          .run({only_if_running ? "dashboard-restart" : "dashboard-start"}, "", 3 * kDashboardStepTimeout);
   if (!here) print_error("hapair: the dashboard of this node was not restarted: " + here.error());
   if (!there.succeeded())
     print_error("hapair: the partner's dashboard was not restarted: " + agent::objection_of(there, "hapair"));
   if (!here || !there.succeeded()) return Exit::failed;
-  print_dashboard_addresses(common, pair);
+  if (!only_if_running) print_dashboard_addresses(common, pair);
   return Exit::ok;
 }
 
@@ -146,7 +152,7 @@ Exit add_dashboard_user(const Common& common, DashboardOptions options) {
     if (const auto made = make_certificate(pair->own.pair, user.hosts); !made)
       return complain(common, {Exit::failed, "cannot create the certificate: " + made.error()});
   }
-  return apply_dashboard(common, *pair, text, options.apply);
+  return apply_dashboard(common, *pair, text, options.apply, false);
 }
 
 Exit remove_dashboard_user(const Common& common, const DashboardOptions& options) {
@@ -154,7 +160,7 @@ Exit remove_dashboard_user(const Common& common, const DashboardOptions& options
   if (!pair) return complain(common, pair.error());
   const auto text = without_dashboard_user(pair->text, options.user.name);
   if (!text) return complain(common, {Exit::failed, text.error()});
-  return apply_dashboard(common, *pair, *text, options.apply);
+  return apply_dashboard(common, *pair, *text, options.apply, true);
 }
 
 }  // namespace
@@ -188,10 +194,12 @@ void add_dashboard(CommandLine& line) {
     command.add_option("name", options->user.name, "the user's name").type_name("NAME").required();
     add_apply_options(command, options->apply);
   }
-  line.add_hidden("dashboard-start", [&line] {
-    const auto started = start_dashboard(line.common());
-    return started ? Exit::ok : complain(line.common(), {Exit::failed, started.error()});
-  });
+  for (const bool only_if_running : {false, true}) {
+    line.add_hidden(only_if_running ? "dashboard-restart" : "dashboard-start", [&line, only_if_running] {
+      const auto started = start_dashboard(line.common(), only_if_running);
+      return started ? Exit::ok : complain(line.common(), {Exit::failed, started.error()});
+    });
+  }
 }
 
 }  // namespace hapair::cli

@@ -32,13 +32,15 @@ std::string with_dashboard_user(const std::string& text, const DashboardUser& us
     if (!file.has(path)) file.set(path, value);
   };
   set_default({"dashboard"}, "{}");
-  const bool first = !file.has({"dashboard", "certificate"});
-  if (first) {
+  const bool opens = !user.listen.empty() || parse_config_text(text)["dashboard"]["users"].empty();
+  if (opens && !file.has({"dashboard", "certificate"})) {
     file.set({"dashboard", "certificate"}, json_string(kDashboardCertificate));
     file.set({"dashboard", "certificate_key"}, json_string(kDashboardKey));
+    set_default({"dashboard", "address"}, json_string("0.0.0.0"));
+    set_default({"dashboard", "port"}, kTlsPort);
   }
-  if (first || !user.listen.empty()) {
-    file.set({"dashboard", "address"}, json_string(user.listen.empty() ? "0.0.0.0" : user.listen));
+  if (!user.listen.empty()) {
+    file.set({"dashboard", "address"}, json_string(user.listen));
     set_default({"dashboard", "port"}, kTlsPort);
   }
   for (const std::string& host : user.hosts) set_listed(file, "hosts", host, true);

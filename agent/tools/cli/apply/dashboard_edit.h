@@ -14,13 +14,13 @@ struct DashboardUser {
   std::string name;
   std::string hash;
   bool view_only = false;
-  std::string listen{};              // empty: every address, unless there is a certificate already
+  std::string listen{};              // empty: see with_dashboard_user()
   std::vector<std::string> hosts{};  // the names under which browsers reach the nodes
   bool may_act = false;              // without this, an existing user who may only look stays so
 };
 
-// Adds or replaces the user. A dashboard without a certificate gets the two files above, and begins to listen for other
-// machines.
+// Adds or replaces the user. With the first user, or with `listen`, a dashboard without a certificate gets the two
+// files above. It then listens for other machines, unless it has an address.
 std::string with_dashboard_user(const std::string& text, const DashboardUser& user);
 std::expected<std::string, std::string> without_dashboard_user(const std::string& text, const std::string& name);
 

@@ -35,6 +35,14 @@ TEST(DashboardEditTest, NobodyGainsRightsByAccident) {
   EXPECT_EQ(viewers(with_dashboard_user(second, {.name = "ben", .hash = "B", .may_act = true})), "[]");
 }
 
+TEST(DashboardEditTest, ALocalDashboardStaysLocal) {
+  const auto changed = [](const char* text) {
+    return parse_config_text(with_dashboard_user(text, {"anna", "A"}))["dashboard"];
+  };
+  EXPECT_EQ(changed(R"({"dashboard": {"users": {"anna": "old"}}})").dump(), R"({"users":{"anna":"A"}})");
+  EXPECT_EQ(changed(R"({"dashboard": {"address": "127.0.0.1"}})")["address"], "127.0.0.1");
+}
+
 TEST(DashboardEditTest, KeepsAnAdministratorsCertificateAndAddress) {
   const auto file = parse_config_text(with_dashboard_user(
       R"({"dashboard": {"address": "192.0.2.1", "certificate": "/c", "actions": false}})", {"anna", "A"}));

@@ -214,6 +214,7 @@ TEST_F(ThePage, ExplainsADecision) {
   log_->append(
       {clock_.now(), agent::Severity::notice, "command", *PoolName::parse("pool-b"), 7, "giveback asked for", {}});
   EXPECT_EQ(Json::parse(get("/api/why/7")->body)["records"][0]["text"], "giveback asked for");
+  EXPECT_EQ(Json::parse(get("/api/events")->body)["events"][0]["node"], "alpha");
   EXPECT_EQ(get("/api/why/8")->status, 404);
   EXPECT_EQ(get("/api/why/99999999999999999999")->status, 404);
   EXPECT_EQ(get("/api/history?last=-1")->status, 400);
