@@ -137,13 +137,16 @@ std::optional<Instant> PartnerTracker::boot_proof_at() const {
 // earlier boot ID to compare with, only the initramfs counts, in which no hapaird runs.
 void PartnerTracker::prove_by_boot(Instant now) {
   const bool boots = verdict() == Verdict::rebooted || verdict() == Verdict::panicked;
-  if (!boots || !sighting_ || !sighting_->boot_id.known() || view() || proof_.is_from(ProofSource::reboot)) return;
+  if (!boots || !sighting_ || !sighting_->boot_id.known() || view()) return;
+  // A restored proof does not cover the copies. The initramfs shows that they have not connected in this boot.
+  const bool proven = proof_.is_from(ProofSource::reboot);
+  if (proven && (proof_.covers_copies() || !ccm::ccm_alone(sighting_->phase))) return;
   if (!ccm::before_storage(sighting_->phase) && sighting_->phase != ccm::BootPhase::panicked) return;
   const BootId before = contact_.alone() ? BootId() : contact_.get()->partner_boot;
   if (before.known() ? before == sighting_->boot_id : now < boot_proof_at().value_or(Instant::max())) return;
   // The copies may have connected in the new boot.
   const std::string text = msg::reboot_proof(before, *sighting_);
-  if (!proof_.take({ProofSource::reboot, ProofScope::node, now, text}, boot_seen_at_))
+  if (!proof_.take({ProofSource::reboot, ProofScope::node, now, text}, boot_seen_at_) && !proven)
     proof_.take({ProofSource::reboot, ProofScope::pools, now, text}, sighting_->when);
 }
 
