@@ -7,6 +7,8 @@
 #include "agent/core/model/event_kinds.h"
 #include "ccm/base/oldest_partner.h"
 
+#include "ccm/base/join.h"
+
 namespace hapair::agent::msg {
 namespace {
 
@@ -17,12 +19,13 @@ std::string origin_of(std::string_view by, const Names& names) {
 }  // namespace
 
 Message PoolDirected::render(const Names& names) const {
-  std::string text = directive.has(Directive::kStopped) ? "stays stopped" : "may run";
-  if (directive.has(Directive::kMaintenance)) text += ", is in maintenance";
+  std::string text = directive.has(Directive::kStopped) ? "stays stopped" : "";
+  if (directive.has(Directive::kMaintenance)) append_item(text, "is in maintenance", " and ");
   if (directive.has(Directive::kPins)) {
     const auto [lower, upper] = std::minmax(names.self, names.partner);
-    text += fmt::format(", is pinned to {}", directive.has(Directive::kPinLower) ? lower : upper);
+    append_item(text, fmt::format("is pinned to {}", directive.has(Directive::kPinLower) ? lower : upper), " and ");
   }
+  if (text.empty()) text = "is managed normally again";
   return {Severity::notice, "pool-setting", fmt::format("{} {} ({})", names.pool, text, origin_of(by, names))};
 }
 
