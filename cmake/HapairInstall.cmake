@@ -53,7 +53,7 @@ if(HAPAIR_DASHBOARD)
 endif()
 
 hapair_install_text(hapair-initramfs lib/systemd/system deploy/systemd/hapair-early.service)
-hapair_install_text(hapair-initramfs lib/hapair deploy/early-boot/hapair-early-boot)
+hapair_install_text(hapair-initramfs lib/hapair deploy/early-boot/hapair-early-boot deploy/early-boot/hapair-ifupdown)
 foreach(folder conf-hooks.d hooks scripts/init-top)
   hapair_install_text(hapair-initramfs share/initramfs-tools/${folder} deploy/initramfs-tools/${folder}/hapair)
 endforeach()

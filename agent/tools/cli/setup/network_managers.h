@@ -8,10 +8,9 @@
 
 namespace hapair::cli {
 
-// The change that ifupdown or NetworkManager needs; empty if none. systemd-networkd needs none. `address` includes its
-// prefix length. `root` is "/", except in tests.
-std::string change_for_early_boot(const std::filesystem::path& root, const std::string& interface,
-                                  const std::string& address);
+// The change that NetworkManager needs; empty if none. systemd-networkd needs none, and ifupdown has a hook. `root` is
+// "/", except in tests.
+std::string change_for_early_boot(const std::filesystem::path& root, const std::string& interface);
 
 CheckFindings check_network_managers(const agent::AgentConfig& config);
 

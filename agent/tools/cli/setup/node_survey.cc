@@ -101,7 +101,7 @@ std::vector<FoundInterface> interfaces_of(const fs::path& root) {
       const std::uint8_t prefix_length = prefix_length_of(*each->ifa_netmask);
       found.push_back({name, address, device, default_routes.contains(name),
                        survey_early_boot(root, name, prefix_length, device), prefix_length});
-      found.back().early_boot_change = change_for_early_boot(root, name, address + "/" + std::to_string(prefix_length));
+      found.back().early_boot_change = change_for_early_boot(root, name);
     }
   }
   return found;

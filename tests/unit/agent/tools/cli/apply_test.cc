@@ -80,24 +80,18 @@ TEST(ApplyOrder, HoldsBothNodesBeforeALinkChanges) {
                 {1, hold}, {0, hold}, {1, install}, {1, activate}, {0, activate}, {1, release}, {0, release}}));
 }
 
-TEST(EarlyBootNetwork, NamesTheChangeForEachManager) {
+TEST(EarlyBootNetwork, NamesTheChangeForNetworkManager) {
   const std::filesystem::path root = testing::TempDir() + "early-boot-network-" + std::to_string(::getpid());
   const auto write = [&root](const char* name, const char* text) {
     std::filesystem::create_directories((root / name).parent_path());
     std::ofstream(root / name) << text;
   };
-  const auto change = [&root] { return change_for_early_boot(root, "eth1", "10.0.0.1/24"); };
-  write("etc/network/interfaces", "source /etc/network/interfaces.d/*\nsource interfaces\n# iface eth1 inet static\n");
+  const auto change = [&root] { return change_for_early_boot(root, "eth1"); };
   EXPECT_EQ(change(), "");
   write("sys/class/net/eth1/ifindex", "3\n");
   write("run/NetworkManager/devices/3", "[device]\nmanaged=true\n");
   EXPECT_TRUE(change().contains("keep-configuration=no"));
   write("etc/NetworkManager/conf.d/a.conf", "[device-a]\nmatch-device=interface-name:eth1\nkeep-configuration = no\n");
-  EXPECT_EQ(change(), "");
-  write("etc/network/interfaces.d/link", "auto eth1\niface eth1 inet static\n  address 10.0.0.1/24\n");
-  EXPECT_TRUE(change().starts_with("in /etc/network/interfaces.d/link, "));
-  EXPECT_TRUE(change().contains("up ip address replace 10.0.0.1/24 dev eth1"));
-  write("etc/network/interfaces.d/link", "iface eth1 inet manual\n");
   EXPECT_EQ(change(), "");
   std::filesystem::remove_all(root);
 }
