@@ -236,15 +236,15 @@ class Removal(unittest.TestCase):
     def test_a_user_of_the_pool_or_a_group(self):
         self.pool.configure(shares="data(user=@audit,user=alice)")
         alice = self.open_file("alice")
-        for words in (("add-user", "dave", "other"), ("remove-user", "dave")):
-            run(*INSIDE, "hapair-files", "add-user", "dave", "audit", data=PASSWORD)
+        for words in (("add-user", "data", "dave", "other"), ("remove-user", "data", "dave")):
+            run(*INSIDE, "hapair-files", "add-user", "data", "dave", "audit", data=PASSWORD)
             dave = self.open_file("dave")
             run(*INSIDE, "hapair-files", *words, data=PASSWORD)
             self.assert_removed(dave, alice)
             self.assertIsNone(connect(POOL_SERVER, HOSTS[0], "dave", "data"))
         self.assertNotIn("audit", run(*INSIDE, "id", "dave"))
         with self.assertRaisesRegex(AssertionError, "has no user"):
-            run(*INSIDE, "hapair-files", "remove-user", "nobody")
+            run(*INSIDE, "hapair-files", "remove-user", "data", "nobody")
 
     def test_a_user_whom_sambas_tools_have_disabled_or_removed(self):
         self.pool.configure(shares="data")

@@ -84,7 +84,9 @@ class Recipe(WithPair):
         self.assertNotIn("NT_STATUS", pair.smbclient(f"{OFFICE}/office", f"get copy {data}.back; mkdir new", carol))
         self.assertEqual(data.with_suffix(".back").read_bytes(), data.read_bytes())
         self.assertEqual(pair.shell("beta", "stat -c %u /var/lib/office/office/*").split(), ["70000", "70000"])
+        self.assertRegex(pair.hapair("beta", "pool", "list-users", "office"), r"carol +enabled +pool +sales\n")
         pair.hapair("beta", "pool", "remove-user", "office", "carol")
+        self.assertNotIn("carol", pair.hapair("beta", "pool", "list-users", "office"))
         self.assertIn("NT_STATUS_LOGON_FAILURE", pair.smbclient(f"{OFFICE}/office", "ls", carol))
 
     def open_released_pool(self, release):

@@ -79,6 +79,14 @@ std::expected<void, std::string> PoolAccounts::add(const std::string& user, cons
   return {};
 }
 
+std::vector<std::string> PoolAccounts::groups_of(const std::string& user) const {
+  std::vector<std::string> names;
+  for (const auto& [name, group] : groups_) {
+    if (group.members.contains(user)) names.push_back(name);
+  }
+  return names;
+}
+
 void PoolAccounts::leave_groups(const std::string& user) {
   for (auto& [name, group] : groups_) group.members.erase(user);
 }

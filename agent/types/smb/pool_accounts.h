@@ -20,6 +20,7 @@ class PoolAccounts {
   std::expected<void, std::string> add(const std::string& user, const std::vector<std::string>& groups);
   [[nodiscard]] bool empty() const { return users_.empty(); }
   void leave_groups(const std::string& user);
+  [[nodiscard]] std::vector<std::string> groups_of(const std::string& user) const;
   [[nodiscard]] bool has_user(const std::string& name) const { return users_.contains(name); }
   [[nodiscard]] bool has_group(const std::string& name) const { return groups_.contains(name) || has_user(name); }
 

@@ -16,8 +16,11 @@
 #include "agent/types/files/state_folder.h"
 #include "agent/types/smb/live_shares.h"
 #include "agent/types/smb/pool_accounts.h"
+#include "ccm/base/escape.h"
+#include "ccm/base/join.h"
 #include "ccm/base/lock_file.h"
 #include "ccm/base/replace_file.h"
+#include "ccm/base/shell_quoted.h"
 
 namespace hapair::files {
 namespace {
@@ -104,7 +107,8 @@ void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes) {
   if (changes.ok() && !accounts->empty()) serve(*accounts, node, changes);
 }
 
-std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups) {
+std::expected<void, std::string> add_pool_account(const std::string& pool, const std::string& user,
+                                                  const std::vector<std::string>& groups) {
   if (!path_exists("/etc/samba/node.conf")) return std::unexpected("this pool has no SMB server");
   if (is_state_in_memory()) return std::unexpected("the pool is full; free some space, and restart its SMB resource");
   const auto lock = lock_accounts();
@@ -113,9 +117,10 @@ std::expected<void, std::string> add_pool_account(const std::string& user, const
   if (!accounts) return std::unexpected(accounts.error());
   if (!accounts->has_user(user) && (::getpwnam(user.c_str()) != nullptr || ::getgrnam(user.c_str()) != nullptr ||
                                     numbers_in(content_of(kRecordedUsers)).contains(user)))
-    return std::unexpected(shown(user) +
-                           " is an account of a node; choose another name, or give it a password with "
-                           "hapair pool exec POOL -- smbpasswd -a");
+    return std::unexpected(
+        fmt::format("{} is an account of a node; choose another name, or give it a password with: "
+                    "hapair pool exec {} -- smbpasswd -a {}",
+                    shown(user), pool, shell_quoted(user)));
   for (const std::string& group : groups) {
     if (!accounts->has_group(group) && ::getgrnam(group.c_str()) != nullptr)
       return std::unexpected(shown(group) + " is a group of this node; choose another name");
@@ -135,7 +140,7 @@ std::expected<void, std::string> disconnect_user(const std::string& user) {
   return std::unexpected("cannot end the connections of " + shown(user) + ": " + changes.problem());
 }
 
-std::expected<void, std::string> remove_pool_user(const std::string& user) {
+std::expected<void, std::string> remove_pool_user(const std::string& pool, const std::string& user) {
   if (!path_exists("/etc/samba/node.conf")) return std::unexpected("this pool has no SMB server");
   const auto listed = Child({"pdbedit", "--list"}).wait();
   if (!listed) return std::unexpected(listed.error());
@@ -147,11 +152,28 @@ std::expected<void, std::string> remove_pool_user(const std::string& user) {
     if (const auto removed = Child({"pdbedit", "--delete", "--user=" + user}).wait(); !removed)
       return std::unexpected(removed.error());
   } else if (!accounts->has_user(user)) {
-    return std::unexpected("this pool has no user " + shown(user) + "; see hapair pool exec POOL -- pdbedit --list");
+    return std::unexpected("this pool has no user " + shown(user) + "; see hapair pool list-users " + pool);
   }
   if (auto ended = disconnect_user(user); !ended || !accounts->has_user(user)) return ended;
   accounts->leave_groups(user);
   return save_and_serve(*accounts);
+}
+
+std::expected<std::string, std::string> list_pool_users() {
+  if (!path_exists("/etc/samba/node.conf")) return std::unexpected("this pool has no SMB server");
+  const auto listed = Child({"pdbedit", "--list", "--smbpasswd-style"}).wait();
+  if (!listed) return listed;
+  const auto accounts = PoolAccounts::parse(content_of(kPoolAccounts));
+  if (!accounts) return std::unexpected(accounts.error());
+  const std::set<std::string> disabled = numbers_without_login({}, *listed);
+  std::string text = fmt::format("{:<20}  {:<8}  {:<8}  GROUPS\n", "USER", "LOGIN", "ACCOUNT");
+  for (const auto& [name, number] : numbers_in(*listed)) {
+    const std::string groups = joined(accounts->groups_of(name));
+    text += fmt::format("{:<20}  {:<8}  {:<8}  {}\n", escaped(name),
+                        disabled.contains(number) || number == kNoAccount ? "disabled" : "enabled",
+                        accounts->has_user(name) ? "pool" : "node", groups.empty() ? "-" : groups);
+  }
+  return text;
 }
 
 bool record_users() {

@@ -18,9 +18,12 @@ struct NodeAccountFiles {
 
 // Makes the pool's accounts known. Repeat it, because a change on the node removes the mounts.
 void serve_pool_accounts(const NodeAccountFiles& node, Changes& changes);
-std::expected<void, std::string> add_pool_account(const std::string& user, const std::vector<std::string>& groups);
+std::expected<void, std::string> add_pool_account(const std::string& pool, const std::string& user,
+                                                  const std::vector<std::string>& groups);
 // Takes the password and the groups, and ends the connections. The number stays taken, because files may have it.
-std::expected<void, std::string> remove_pool_user(const std::string& user);
+std::expected<void, std::string> remove_pool_user(const std::string& pool, const std::string& user);
+// A line for each user who has a password, with the groups that the pool keeps.
+std::expected<std::string, std::string> list_pool_users();
 // A connection keeps the rights that its user had at the login.
 std::expected<void, std::string> disconnect_user(const std::string& user);
 

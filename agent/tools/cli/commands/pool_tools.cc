@@ -99,7 +99,7 @@ void add_user_command(CommandLine& line, arguments::Command group) {
   };
   const auto options = std::make_shared<Options>();
   const auto run = [&line, options] {
-    std::vector<std::string> words{"add-user", options->user};
+    std::vector<std::string> words{"add-user", options->pool, options->user};
     words.insert(words.end(), options->groups.begin(), options->groups.end());
     return change_users(line.common(), options->pool, std::move(words));
   };
@@ -138,7 +138,10 @@ void add_remove_user_command(CommandLine& line, arguments::Command group) {
                    {78, "configuration error"}},
        .json = false,
        .notes = "Run it as root on the node that serves the pool. The user's files stay, and keep their owner."},
-      [&line, options] { return change_users(line.common(), options->pool, {"remove-user", options->user}); }, group);
+      [&line, options] {
+        return change_users(line.common(), options->pool, {"remove-user", options->pool, options->user});
+      },
+      group);
   command.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
   command.add_option("user", options->user, "the user's name").type_name("USER").required();
 }
@@ -166,6 +169,20 @@ void add_pool_tools(CommandLine& line, arguments::Command group) {
       .one_of({kClientKinds.begin(), kClientKinds.end()});
   add_user_command(line, group);
   add_remove_user_command(line, group);
+  line.add(
+          "list-users",
+          {.what = "list a pool's SMB users and their groups",
+           .example = "hapair pool list-users office",
+           .endings = {{0, "success"},
+                       {1, "the pool has no SMB server on this node"},
+                       {2, "usage error"},
+                       {78, "configuration error"}},
+           .json = false,
+           .notes = "Run it as root on the node that serves the pool. A domain's users are not listed."},
+          [&line, options] { return change_users(line.common(), options->pool, {"list-users"}); }, group)
+      .add_option("pool", options->pool, "the pool's name")
+      .type_name("POOL")
+      .required();
   arguments::Command command = line.add(
       "exec",
       {.what = "run a tool such as smbpasswd or nfsstat for a pool's file server",

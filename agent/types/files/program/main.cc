@@ -53,11 +53,11 @@ int refuse(const std::string& problem) {
 
 // `hapair pool add-user` runs this in the server's namespaces. The password comes first, so that a typo changes
 // nothing.
-int add_user(const std::string& user, const std::vector<std::string>& groups) {
+int add_user(const std::string& pool, const std::string& user, const std::vector<std::string>& groups) {
   const std::string password = read_password("Password: ");
   if (password.empty() || password != read_password("Repeat it: "))
     return refuse("give the same password twice; nothing was changed");
-  if (const auto added = add_pool_account(user, groups); !added) return refuse(added.error());
+  if (const auto added = add_pool_account(pool, user, groups); !added) return refuse(added.error());
   const std::string input = password + "\n" + password + "\n";
   const Fd file(::memfd_create("password", MFD_CLOEXEC));
   if (::pwrite(file.get(), input.data(), input.size(), 0) <= 0) return refuse(errno_text("cannot run smbpasswd"));
@@ -69,9 +69,15 @@ int add_user(const std::string& user, const std::vector<std::string>& groups) {
 }
 
 int run(const std::vector<std::string>& words) {
-  if (words.size() >= 2 && words[0] == "add-user") return add_user(words[1], {words.begin() + 2, words.end()});
-  if (words.size() == 2 && words[0] == "remove-user") {
-    const auto removed = remove_pool_user(words[1]);
+  if (words.size() >= 3 && words[0] == "add-user")
+    return add_user(words[1], words[2], {words.begin() + 3, words.end()});
+  if (words.size() == 1 && words[0] == "list-users") {
+    const auto listed = list_pool_users();
+    if (listed) std::fputs(listed->c_str(), stdout);
+    return listed ? 0 : refuse(listed.error());
+  }
+  if (words.size() == 3 && words[0] == "remove-user") {
+    const auto removed = remove_pool_user(words[1], words[2]);
     return removed ? 0 : refuse(removed.error());
   }
   if (!words.empty() && words[0] == "detach-datasets") {  // for the ZFS agent
