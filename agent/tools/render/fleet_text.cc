@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/core/model/partner_view.h"
+#include "agent/tools/render/node_state_text.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 
@@ -22,8 +23,9 @@ constexpr std::size_t kColumns = 6;  // pair, node, state, partner, news, pools;
 using Cells = std::array<std::string, kColumns>;
 
 std::string state_of(const FleetNode& node) {
-  if (node.lost()) return fmt::format("lost (was {})", node.state());
-  return node.conflict() ? fmt::format("conflict ({})", node.state()) : node.state();
+  const std::string state = node_state_text(node.state());
+  if (node.lost()) return fmt::format("lost (was {})", state);
+  return node.conflict() ? fmt::format("conflict ({})", state) : state;
 }
 
 Tone tone_of(const FleetNode& node) {

@@ -17,6 +17,7 @@
 #include "agent/core/pool/pool_sequence.h"
 #include "agent/tools/render/health_text.h"
 #include "agent/tools/render/heartbeat_text.h"
+#include "agent/tools/render/node_state_text.h"
 #include "agent/tools/render/watchdog_text.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
@@ -76,8 +77,8 @@ std::string with(std::string_view word, const std::string& value) {
 
 std::string head(const StatusReply& status, const Style& style) {
   std::string out = fmt::format("{}: {}   (pair {}, hapaird {}, up {})\n", status.node(),
-                                toned(status.state(), tone_of_node(status.state()), style), status.pair(),
-                                status.version(), duration_text(status.now_ns() - status.started_ns()));
+                                toned(node_state_text(status.state()), tone_of_node(status.state()), style),
+                                status.pair(), status.version(), duration_text(status.now_ns() - status.started_ns()));
   if (!status.reason().empty()) out += line("  why", status.reason(), style);
   if (!status.to_do().empty()) out += line("  to do", status.to_do(), style);
   return out + "\n";
@@ -247,8 +248,8 @@ std::string partner(const StatusReply& status, const Style& style) {
   const std::string since =
       partner.since_ns() > 0 ? " for " + duration_text(status.now_ns() - partner.since_ns()) : std::string();
   const std::string suspicion = suspicion_text(partner);
-  const std::string output_text = comma_list(
-      {with("phase", partner.phase()), with("hapaird", partner.agent()), with("state", partner.node_state())});
+  const std::string output_text = comma_list({with("phase", partner.phase()), with("hapaird", partner.agent()),
+                                              with("state", node_state_text(partner.node_state()))});
   const std::string verdict = toned(partner.verdict(), tone, style) + since;
   // Without current authenticated pages, the partner's values are labeled as last known.
   const bool stale = std::ranges::count(kVerdictsWithoutPages, partner.verdict()) > 0 && !output_text.empty();

@@ -6,6 +6,7 @@
 #include "agent/base/os/text.h"
 #include "agent/core/model/service_state.h"
 #include "agent/tools/render/health_text.h"
+#include "agent/tools/render/node_state_text.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/base/join.h"
 
@@ -30,7 +31,7 @@ std::string address_cell(const PoolSummary& pool) {
 std::string node_table(const control::v1::Health& health, const Style& style) {
   std::vector<TableRow> rows{{"NODE", "STATE", "POOLS"}};
   for (const auto& node : health.nodes())
-    rows.push_back({node.name(), node.state(),
+    rows.push_back({node.name(), node_state_text(node.state()),
                     std::to_string(std::ranges::count(health.pools(), node.name(), &PoolSummary::node))});
   return table_text(rows, style);
 }
@@ -82,12 +83,15 @@ std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& 
   std::vector<TableRow> rows{{"POOL", "NODE", "STATE", "SERVICE", "ADDRESS", "CLIENTS", "HOME"}};
   const bool replicates =
       std::ranges::any_of(pools, [](const PoolSummary& pool) { return !pool.replication().empty(); });
+  const bool has_space = std::ranges::any_of(pools, &PoolSummary::has_free_bytes);
+  if (has_space) rows.front().emplace_back("FREE");
   if (replicates) rows.front().emplace_back("REPLICATION");
   for (const PoolSummary& pool : pools) {
     const bool known = pool.state() != agent::ServiceState::unknown;  // otherwise its last node may be dead
     rows.push_back({pool.name(), or_dash(known ? pool.node() : ""),
                     toned(pool.state(), service_tone(pool.state()), style), or_dash(pool.service()), address_cell(pool),
                     pool.has_clients() ? std::to_string(pool.clients()) : "-", pool.home()});
+    if (has_space) rows.back().push_back(pool.has_free_bytes() ? bytes_text(pool.free_bytes()) : "-");
     if (replicates) rows.back().push_back(or_dash(pool.replication()));
   }
   return table_text(rows, style);

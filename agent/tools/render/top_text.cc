@@ -8,6 +8,7 @@
 #include "agent/core/model/model.h"
 #include "agent/core/model/transitions.h"
 #include "agent/tools/render/heartbeat_text.h"
+#include "agent/tools/render/node_state_text.h"
 #include "ccm/base/enum_text.h"
 #include "ccm/wire/names.h"
 #include "ccm/wire/observation.h"
@@ -112,8 +113,8 @@ std::vector<std::string> top_lines(const TopView& view, std::size_t rows, const 
   const StatusReply& status = view.status;
   std::vector<std::string> lines;
   const Tone tone = status.to_do().empty() ? Tone::good : Tone::bad;
-  lines.push_back(fmt::format("{}: {}   (pair {}; press q to quit)", status.node(), toned(status.state(), tone, style),
-                              status.pair()));
+  lines.push_back(fmt::format("{}: {}   (pair {}; press q to quit)", status.node(),
+                              toned(node_state_text(status.state()), tone, style), status.pair()));
   if (!view.problem.empty()) lines.push_back(toned("out of date: " + view.problem, Tone::bad, style));
   if (!status.to_do().empty()) lines.push_back("to do: " + status.to_do());
   add_partner(status, lines, style);

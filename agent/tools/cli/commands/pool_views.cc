@@ -1,9 +1,13 @@
 #include "agent/tools/cli/commands/definitions.h"
 
+#include <fmt/core.h>
 #include <memory>
+#include "agent/tools/cli/apply/node_files.h"
 #include "agent/tools/cli/commands/goals.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/summary_text.h"
+#include "agent/types/iscsi/lio_wwid.h"
+#include "agent/types/resource_type.h"
 #include "ccm/base/join.h"
 
 namespace hapair::cli {
@@ -41,6 +45,19 @@ void add_resources(const Common& common, const control::v1::StatusReply& own, co
   *details.mutable_resources() = pool_named(status, details.pool().name())->resources();
 }
 
+// An account that cannot read the configuration sees only the serial numbers.
+void add_wwids(const Common& common, control::v1::PoolSummary& summary) {
+  const auto config = summary.service() == "iscsi" ? active_config(common, "hapaird") : std::nullopt;
+  for (const agent::PoolConfig& pool : config ? config->pools : agent::PoolList()) {
+    for (const agent::ResourceConfig& resource : pool.resources) {
+      for (const agent::OfferedDisk& disk : agent::type_of(resource).offered_disks(resource)) {
+        if (pool.name.view() == summary.name() && !disk.removed)
+          summary.add_exports(fmt::format("LUN {} has the WWID {}", disk.number, block::lio_wwid(disk.identity)));
+      }
+    }
+  }
+}
+
 Exit show_pool(const Common& common, const std::string& name) {
   const auto status = summarized_status(common, true);
   if (!status) return complain(common, status.error());
@@ -60,6 +77,7 @@ Exit show_pool(const Common& common, const std::string& name) {
     if (finding.pool() == name) *details.add_findings() = finding;
   }
   add_resources(common, *status, details);
+  if (!common.json) add_wwids(common, *details.mutable_pool());
   common.json ? print_json(json_of(details)) : print(pool_details_text(details, style_of_terminal()));
   return Exit::ok;
 }
@@ -68,7 +86,7 @@ Exit show_pool(const Common& common, const std::string& name) {
 
 void add_pool_views(CommandLine& line, arguments::Command group) {
   line.add(
-      "list", {.what = "show each pool's node, state, address and number of clients", .example = "hapair pool list"},
+      "list", {.what = "show each pool's node, state, address, clients and free space", .example = "hapair pool list"},
       [&line] { return list_pools(line.common()); }, group);
   const auto name = std::make_shared<std::string>();
   line.add(

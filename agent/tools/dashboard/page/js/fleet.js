@@ -38,7 +38,7 @@ function drawFleet(fleet, source) {
   reconcile(byId("fleet-nodes"), fleet.nodes, (node) => node.page || `${node.pair} ${node.node}`, create, (li, node) => {
     tone(li, fleetTone(node));
     say(li.children[0], node.pair ? `${node.pair} · ${node.node}` : node.node);
-    say(li.children[1].lastChild, node.lost ? "unknown" : node.state.replaceAll("-", " ") + (node.level && node.level !== "ok" ? `, ${node.level}` : ""));
+    say(li.children[1].lastChild, node.lost ? "unknown" : (NODE_WORDS[node.state] || node.state.replaceAll("-", " ")) + (node.level && node.level !== "ok" ? `, ${node.level}` : ""));
     const served = node.pools.filter((pool) => pool.state === "serving").map((pool) => pool.name);
     say(li.children[2], served.length ? `${node.lost ? "last served" : "serves"} ${listed(served)}` : node.lost ? "its pools are unknown" : "serves no pool");
   });

@@ -41,6 +41,7 @@ const SETTLED = ["serving", "elsewhere"];
 const severityTone = (severity) => ({ error: "bad", warning: "wary" })[severity] || "none";
 const resourceTone = (state) => ({ running: "good", failed: "bad", stopped: "none", unknown: "none" })[state] || "wary";
 const otherNode = (name) => (name === status.node ? status.partner : status.node);
+const NODE_WORDS = { "serving-both": "serving for its partner", "waiting-for-giveback": "ready for its pools" };
 function nodeTone(state) {
   if (state === "serving" || state === "idle") return "good";
   return ["failed", "offline", "isolated"].includes(state) ? "bad" : "wary";
