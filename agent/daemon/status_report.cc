@@ -83,7 +83,8 @@ void describe_jumps(heartbeat::ClockJump kind, const heartbeat::ClockJumps& jump
 void describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkConfig& config, Instant now,
                       control::v1::NetworkStatus& out) {
   out.set_name(std::string(ccm::name_in(network.name)));
-  out.set_address(std::string(ccm::name_in(network.address)));
+  const std::string address(ccm::name_in(network.address));  // ccmd truncates a long device name
+  out.set_address(config.device.starts_with(address) && !address.empty() ? config.device : address);
   out.set_state(std::string(ccm::text_of(ccm::state_of(network, now))));
   out.set_is_disk(network.is_disk != 0);
   if (network.disk_error != 0) {
