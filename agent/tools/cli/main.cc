@@ -21,11 +21,11 @@ int main(int argc, char** argv) {
   add_drbd(line);
   add_fence(line);
   add_watchdog(line);
-  add_cluster(line);
-  add_others(line);
+  add_check(line);
   add_init(line);
   add_apply(line);
   add_dashboard(line);
+  add_witness(line);
   add_join(line);
   add_backup(line);
   add_restore(line);
@@ -36,14 +36,19 @@ int main(int argc, char** argv) {
   add_report(line);
   add_metrics(line);
   hapair::drills::add_commands(line);
+  // The help shows the headings in the order of their first commands.
+  add_fsm(line);
+  add_phase(line);
+  add_cluster(line);
+  add_version(line);
   line.add_help();
   line.set_heading("Watch the pair",
                    {"health", "status", "rails", "clients", "top", "fleet", "why", "events", "history", "metrics"});
   line.set_heading("Move and hold pools",
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby", "pair"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "watchdog", "report", "drill"});
-  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "dashboard", "join",
-                                         "backup", "restore", "prepare", "reload", "restart", "key"});
+  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "dashboard", "witness",
+                                         "join", "backup", "restore", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);

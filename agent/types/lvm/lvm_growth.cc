@@ -43,7 +43,7 @@ Taken<std::uint64_t> extents_to_keep_free(const std::string& group, const std::s
   return tagged ? free : std::unexpected(tagged.error());
 }
 
-Checked grow_only_volume(const std::string& group, const std::string& volume) {
+Checked give_new_space(const std::string& group, const std::string& volume) {
   const auto kept = extents_to_keep_free(group, volume);
   if (!kept) return std::unexpected(kept.error());
   if (Checked resized = resize_physical_volumes(group); !resized) return resized;
@@ -55,6 +55,23 @@ Checked grow_only_volume(const std::string& group, const std::string& volume) {
       return extended;
   }
   return run_lvm({"lvchange", "--deltag", fmt::format("{}{}", kKeptFreeTag, *kept), "--", volume});
+}
+
+Checked grow_to_size(const std::string& group, const std::string& volume, std::uint64_t bytes) {
+  if (Checked resized = resize_physical_volumes(group); !resized) return resized;
+  if (device_bytes(volume) >= bytes) return {};
+  return run_lvm({"lvextend", "--size", fmt::format("{}b", bytes), "--", volume});
+}
+
+void advise_on_free_space(const std::string& group, const std::vector<std::string>& volumes, Growth& growth) {
+  const std::uint64_t free = number_from(lvm_report("vgs", "vg_free", group)).value_or(0);
+  if (free == 0) return;
+  growth.advice.push_back(fmt::format(
+      "{} has {} free. To give all of it to one linear volume, run one of these:", group, bytes_text(free)));
+  for (const std::string& volume : volumes) {
+    growth.advice.push_back(fmt::format("  hapair pool grow {} --volume {} --size {}M", growth.pool->name.view(),
+                                        volume.substr(volume.rfind('/') + 1), (device_bytes(volume) + free) >> 20U));
+  }
 }
 
 std::vector<std::string> used_volumes(const std::string& group, const agent::PoolConfig& pool) {
@@ -73,17 +90,23 @@ Checked grow_volume_group(const std::string& group, Growth& growth) {
   // An open volume keeps the group on this node, so the partner cannot write its metadata at the same time.
   const Fd held(volumes.empty() ? -1 : ::open(volumes.front().c_str(), O_RDONLY | O_CLOEXEC));
   if (!held.valid()) return std::unexpected("the pool uses no active volume of " + group + " on this node");
+  const auto named = std::ranges::find(volumes, growth.volume);
+  const std::string& volume = named == volumes.end() ? volumes.front() : *named;
   const auto old_bytes = number_from(lvm_report("vgs", "vg_size", group));
-  const auto layout = words_from(lvm_report("lvs", "lv_layout", volumes.front()));
+  const auto layout = words_from(lvm_report("lvs", "lv_layout", volume));
   if (!old_bytes || !layout) return std::unexpected(old_bytes ? layout.error() : old_bytes.error());
-  const std::uint64_t old_volume_bytes = device_bytes(volumes.front());
-  const bool single = volumes.size() == 1 && *layout == std::vector<std::string>{"linear"};
-  if (Checked done = single ? grow_only_volume(group, volumes.front()) : resize_physical_volumes(group); !done)
+  const std::uint64_t old_volume_bytes = device_bytes(volume);
+  const bool chosen = growth.volume.empty() ? volumes.size() == 1 : named != volumes.end();
+  const bool sized = chosen && growth.volume_bytes > 0;
+  const bool takes_new_space = chosen && !sized && *layout == std::vector<std::string>{"linear"};
+  if (Checked done = sized             ? grow_to_size(group, volume, growth.volume_bytes)
+                     : takes_new_space ? give_new_space(group, volume)
+                                       : resize_physical_volumes(group);
+      !done)
     return done;
   growth.record("The volume group " + group, *old_bytes, number_from(lvm_report("vgs", "vg_size", group)).value_or(0));
-  growth.record(volumes.front(), old_volume_bytes, device_bytes(volumes.front()));
-  if (!single)
-    growth.advice.push_back("To give space to a volume of " + group + ", use lvextend and repeat this command.");
+  growth.record(volume, old_volume_bytes, device_bytes(volume));
+  if (!sized && device_bytes(volume) == old_volume_bytes) advise_on_free_space(group, volumes, growth);
   return {};
 }
 

@@ -12,6 +12,8 @@ namespace hapair::cli {
 struct Growth {
   const agent::PoolConfig* pool = nullptr;
   std::uint64_t disk_bytes = 0;       // the size of its disks, on the node where they are smaller
+  std::string volume{};               // /dev/GROUP/NAME, the volume that is to grow; empty: the pool's only one
+  std::uint64_t volume_bytes = 0;     // the size that it is to have; 0: it gets the disks' new space
   std::vector<std::string> grown{};   // a sentence for each layer that has grown
   std::vector<std::string> advice{};  // what is left to the operator
 

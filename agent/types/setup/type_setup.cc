@@ -31,6 +31,8 @@ bool has_planned_storage(const PoolConfig& old, const PlannedPool& pool) {
   return first != usages.end() && agent::same_device(first->name, pool.block_device());
 }
 
+}  // namespace
+
 std::vector<std::string> service_addresses(const PoolConfig& pool) {
   std::vector<std::string> addresses;
   for (const ResourceConfig& resource : pool.resources) {
@@ -39,8 +41,6 @@ std::vector<std::string> service_addresses(const PoolConfig& pool) {
   }
   return addresses;
 }
-
-}  // namespace
 
 const std::vector<const TypeSetup*>& type_setups() {
   static const std::vector<const TypeSetup*> kSetups{

@@ -82,6 +82,7 @@ const std::vector<const TypeSetup*>& type_setups();
 const TypeSetup* setup_of(std::string_view service);
 
 // The following ask all types.
+std::vector<std::string> service_addresses(const PoolConfig& pool);
 CheckFindings check_types(const ccm::PairConfig& pair, const agent::PoolList& pools, const ccm::ConfigSource& source,
                           const std::string& state_dir, ReviewDepth depth);
 // The steps that are still needed. Changes nothing.

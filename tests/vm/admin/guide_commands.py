@@ -19,7 +19,8 @@ ELSEWHERE = {"apt install": "vm/admin/install.py", "while date": "vm/admin/insta
              "hapair join": "vm/admin/install.py", "deploy/setup": "host/upgrade_test.py",
              "systemctl enable": "vm/labs/stack_pair.py", "hapair restore": "host/jobs_test.py",
              "hapair confirm-down": "host/consumers_test.py", "hapair standby on": "host/operations_test.py",
-             "hapair resource restart": "host/operations_test.py", "ansible-playbook": "host/ansible_test.py"}
+             "hapair resource restart": "host/operations_test.py", "ansible-playbook": "host/ansible_test.py",
+             "hapair witness": "vm/drbd/drbd_third_machine.py"}
 # What an administrator would type at a terminal, or do next.
 ANSWERS = {"drill run power-off": "drill run power-off --yes lab", "BMC-PASSWORD": PASSWORD,
            "hapair pool add-user": "yes secret | head -n 2 | hapair pool add-user", ",hard": ",hard,password=secret",
@@ -52,8 +53,9 @@ class Reader:
         self.lab = lab
         self.accepted = False
         self.values = ANSWERS | {f"/dev/disk/by-id/scsi-{name}": path for name, path in disks.items()} | {
+            "--witness 192.0.2.9": f"--mailbox {MAILBOX}",  # drbd_third_machine.py runs that option
             "192.0.2.": "10.9.1.", "10.11.0.": "10.9.0.", "198.51.100.": "10.9.2.",
-            "/dev/disk/by-partlabel/hapair": MAILBOX, "/dev/disk/by-id/scsi-witness": MAILBOX,
+            "/dev/disk/by-partlabel/hapair": MAILBOX,
             "device=/dev/disk/by-partlabel/pool-a": "device=/dev/disk/by-id/virtio-shared",
             "drbd=/dev/disk/by-partlabel/pool-a": "drbd=/dev/disk/by-id/virtio-local"} | {
             f"ip=10.0.0.1{server.number}": f"ip={HOST_ADDRESS} ipport={power.port}"

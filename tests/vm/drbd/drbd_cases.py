@@ -16,6 +16,13 @@ FAULTS = ("hung-disk", "mains", "disk", "hang", "move", "pause", "freeze", "powe
 PROCEDURES = ("split-brain", "new-pool", "adoption")
 
 
+def is_healthy(server):
+    """The cases interrupt links on purpose, and the warning about that lasts 15 minutes."""
+    health = server.ask("health")
+    codes = {finding["code"] for finding in health.get("findings", [])}
+    return health.get("level") == "ok" or (health.get("level") == "warning" and codes == {"link-unsteady"})
+
+
 class DrbdLab(FailureLab):
     server_class = ReplicatingServer
 
@@ -64,7 +71,7 @@ class DrbdCases:
     def wait_redundant(self):
         self.pair.wait_home()
         for server in self.lab.servers:
-            wait(f"{server.node} is healthy", lambda: server.run("hapair health", LONG_S)[0] == 0)
+            wait(f"{server.node} is healthy", lambda: is_healthy(server))
             # Each kernel is asked about its own copy, because the source learns last that the target is current.
             expect(all(self.all_disks_are(each, "UpToDate/") for each in (self.partner_of(server), server)),
                    f"health on {server.node} is ok only after the resynchronization")

@@ -1,6 +1,7 @@
 """One pair with a pool on a reserved disk, a pool on LVM on DRBD, and a pool on ZFS on DRBD."""
 
 import os
+import re
 
 from driver import LONG_S, expect, show, wait
 from vm.drbd.drbd_cases import DrbdCases
@@ -65,6 +66,12 @@ class LayersCases(DrbdCases):
         show(standby.must(command, LONG_S))
         expect(size() > before + GROWTH_BYTES // 4, f"{pool.directory} has grown from {before} to {size()} bytes")
         expect("No volume or file system had to grow" in standby.must(command, LONG_S), "a repetition is harmless")
+        if pool.layer == "lvm":
+            before = size()
+            offered = re.search(r"hapair pool grow \S+ --volume data --size \S+", standby.must(command, LONG_S))[0]
+            show(standby.must(offered, LONG_S))
+            expect(size() > before, "the printed command gives the free space to the volume")
+            expect("must name one of" in standby.run(f"{command} --volume other", LONG_S)[1], "a typo is refused")
         wait("the standby shows the free space",
              lambda: "free of" in standby.must(f"hapair pool status {pool.name}", LONG_S), 90)
         self.pair.wait_writes()

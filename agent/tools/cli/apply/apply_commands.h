@@ -19,6 +19,7 @@ void add_apply(CommandLine& line);
 void add_join(CommandLine& line);
 void add_share(CommandLine& line);
 void add_dashboard(CommandLine& line);
+void add_witness(CommandLine& line);
 void add_backup(CommandLine& line);
 void add_restore(CommandLine& line);
 // These add `grow`, and `add` and `remove`, to the group `hapair pool`.

@@ -1,5 +1,6 @@
 #include "agent/tools/cli/apply/apply_order.h"
 
+#include <fmt/core.h>
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -30,6 +31,10 @@ void add_activation(std::size_t node, const NodePlan& plan, std::vector<OrderedS
 
 void add_preparation(const std::array<NodePlan, 2>& plans, bool verify, std::vector<OrderedStep>& steps) {
   for (const std::size_t node : {kOwnNode, kPartnerNode}) {
+    if (!plans.at(node).witness_logins.empty())
+      steps.push_back({node, ApplyStep::log_in_to_witness, {"log in to the witness, now and at each boot"}});
+  }
+  for (const std::size_t node : {kOwnNode, kPartnerNode}) {
     if (!plans.at(node).preparation.empty()) steps.push_back({node, ApplyStep::prepare, plans.at(node).preparation});
   }
   for (const std::size_t node : {kOwnNode, kPartnerNode}) {
@@ -37,7 +42,8 @@ void add_preparation(const std::array<NodePlan, 2>& plans, bool verify, std::vec
   }
   OrderedStep mailbox{kOwnNode, ApplyStep::mailbox};
   for (const std::string& disk : plans[kOwnNode].new_mailbox_disks)
-    mailbox.what.push_back("initialize the mailbox disk " + disk + ", if it is blank");
+    mailbox.what.push_back(fmt::format("initialize {}, if it is blank",
+                                       witness_disk_at(disk) ? "the witness's disk" : "the mailbox disk " + disk));
   if (!mailbox.what.empty()) steps.push_back(std::move(mailbox));
   if (!mailboxes_to_compare(plans).empty())
     steps.push_back({kPartnerNode, ApplyStep::read_mailbox_mark, {"check that the mailbox disks are shared"}});
@@ -76,6 +82,8 @@ std::vector<OrderedStep> order_steps(const std::array<NodePlan, 2>& plans, const
       steps.push_back({node, ApplyStep::release, {"enable takeover again when the nodes are connected"}});
   }
   for (const std::size_t node : order) {
+    if (plans.at(node).has_former_witness)
+      steps.push_back({node, ApplyStep::log_out_of_witness, {"log out of the former witness"}});
     if (plans.at(node).initramfs) steps.push_back({node, ApplyStep::initramfs, {"rebuild the initramfs"}});
   }
   return steps;

@@ -37,9 +37,9 @@ void ApplyReport::show_plan(const std::vector<std::string>& notes, const std::ar
   for (const std::string& note : notes) say(note);
   for (const OrderedStep& step : steps) {
     for (const std::string& what : step.what) {
-      if (json_["steps"].empty()) say("Plan:");
+      if (dry_run_ && json_["steps"].empty()) say("Plan:");
       json_["steps"].push_back({{"node", nodes_.at(step.node)}, {"what", what}, {"done", false}});
-      say(fmt::format("{}. {}: {}", json_["steps"].size(), nodes_.at(step.node), what), "  ");
+      if (dry_run_) say(fmt::format("{}. {}: {}", json_["steps"].size(), nodes_.at(step.node), what), "  ");
     }
   }
   if (json_["steps"].empty()) say("The nodes that are up already run this configuration.");

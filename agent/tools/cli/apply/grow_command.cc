@@ -16,7 +16,19 @@ namespace {
 struct GrowOptions {
   ApplyOptions apply;
   std::string pool;
+  std::string volume;
+  std::string size;
 };
+
+// As LVM reads it: "20G" is 20 GiB.
+std::optional<std::uint64_t> volume_size_in(std::string_view text) {
+  const std::size_t unit = text.empty() ? std::string_view::npos : std::string_view("MmGgTt").find(text.back());
+  const auto number = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
+  if (unit == std::string_view::npos || number.value_or(0) == 0 ||
+      std::uint64_t{*number} >> (43 - 10 * (unit / 2)) != 0)
+    return std::nullopt;
+  return std::uint64_t{*number} << (20 + 10 * (unit / 2));
+}
 
 std::expected<control::v1::PoolStatus, std::string> pool_to_grow(const Common& common, const std::string& name) {
   auto pool = state_of_pool(common, name);
@@ -52,6 +64,8 @@ ApplyOutcome grow_on_pair(const Common& common, const PairContact& pair, const G
   if (options.apply.dry_run) return report.finish(std::nullopt, {});
   Delivery delivery;
   delivery.pool = options.pool;
+  delivery.volume = options.volume;
+  delivery.volume_bytes = volume_size_in(options.size).value_or(0);
   delivery.lock_wait_s = 30;
   std::array<std::uint64_t, 2> bytes{};
   for (const OrderedStep& step : steps) {
@@ -100,6 +114,11 @@ void add_pool_grow(CommandLine& line, arguments::Command group) {
                 .notes = "It grows DRBD, LVM, ZFS and the file system while clients use them, and never shrinks."},
                run, group);
   grow.add_option("pool", options->pool, "the pool's name").type_name("POOL").required();
+  grow.add_option("--volume", options->volume, "the logical volume that gets the new space, if the pool uses several")
+      .type_name("NAME");
+  grow.add_option("--size", options->size, "enlarge the volume to this size instead, such as 500G")
+      .type_name("SIZE")
+      .check([](const std::string& text) { return volume_size_in(text) ? "" : "give a whole number with M, G or T"; });
   grow.add_flag("--dry-run", options->apply.dry_run, "print the plan and change nothing");
   grow.add_option("--via", options->apply.via, kViaHelp).type_name("COMMAND");
 }

@@ -1,6 +1,7 @@
 #include "agent/tools/cli/apply/node_growth.h"
 
 #include <algorithm>
+#include <set>
 #include "agent/core/model/transitions.h"
 #include "agent/rules/config_rules.h"
 #include "agent/storage/layer.h"
@@ -10,6 +11,7 @@
 #include "agent/types/reservation/disk_refresh.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/enum_text.h"
+#include "ccm/base/join.h"
 
 namespace hapair::cli {
 namespace {
@@ -37,6 +39,23 @@ std::vector<agent::Members> lowest_disks(const PoolConfig& pool) {
     }
   }
   return disks;
+}
+
+// Empty if the operator has given neither a volume nor a size.
+std::expected<std::string, std::string> chosen_volume(const PoolConfig& pool, const Delivery& delivery) {
+  if (delivery.volume.empty() && delivery.volume_bytes == 0) return "";
+  std::set<std::string> used;
+  std::set<std::string> named;
+  for (const agent::Usage& usage : agent::data_usages(pool)) {
+    const auto device = usage.kind == agent::Usage::Kind::device ? agent::BlockDevice::at(usage.name) : std::nullopt;
+    if (!device || device->volume_name().empty()) continue;
+    const std::string path = "/dev/" + device->volume_name();
+    used.insert(path);
+    if (delivery.volume.empty() || path == delivery.volume || path.ends_with("/" + delivery.volume)) named.insert(path);
+  }
+  if (named.size() == 1) return *named.begin();
+  if (used.empty()) return std::unexpected(delivery.pool + " uses no logical volume");
+  return std::unexpected("--volume must name one of these: " + joined(used));
 }
 
 }  // namespace
@@ -97,7 +116,10 @@ std::expected<std::vector<std::string>, std::string> grow_pool(const Common& com
   const auto state = state_of_pool(common, delivery.pool);
   if (!state) return std::unexpected(state.error());
   if (state->state() != agent::PoolState::serving) return std::unexpected("it is no longer served there");
-  Growth growth{.pool = &*pool, .disk_bytes = delivery.disk_bytes};
+  const auto volume = chosen_volume(*pool, delivery);
+  if (!volume) return std::unexpected(volume.error());
+  Growth growth{
+      .pool = &*pool, .disk_bytes = delivery.disk_bytes, .volume = *volume, .volume_bytes = delivery.volume_bytes};
   for (const TypeSetup* setup : type_setups()) {
     for (const ResourceConfig& resource : pool->resources) {
       if (const Checked done = setup->grow(resource, growth); !done) return std::unexpected(done.error());

@@ -25,6 +25,7 @@
 #include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/setup/check_command.h"
 #include "agent/tools/cli/setup/value_check.h"
+#include "agent/tools/cli/witness/witness_login.h"
 #include "agent/types/pool_usages.h"
 #include "agent/types/resource_type.h"
 #include "agent/types/setup/type_setup.h"
@@ -253,7 +254,14 @@ NodePlan plan_node(const Common& common, const Delivery& delivery, const StagedC
                       read_file(node_name_file(common), 1024) != delivery.node + "\n";
   plan.has_state = has_state_file(next);
   plan.new_mailbox_disks = new_mailbox_disks(common, next);
-  std::ranges::copy_if(plan.new_mailbox_disks, std::back_inserter(plan.absent_mailbox_disks), std::not_fn(path_exists));
+  plan.witness_logins = pending_witness_logins(next.pair, delivery.needs_witness);
+  plan.has_former_witness = !former_witnesses(next.pair).empty();
+  if (!plan.witness_logins.empty() && agent::program_named("iscsiadm").empty())
+    plan.problems.emplace_back("the login to the witness needs iscsiadm; run: apt install open-iscsi");
+  for (const std::string& disk : plan.new_mailbox_disks) {
+    if (!path_exists(disk) && std::ranges::count(plan.witness_logins, disk) == 0)
+      plan.absent_mailbox_disks.push_back(disk);
+  }
   plan.has_initramfs_hook = has_initramfs_hook();
   plan.shows_sharing = true;
   plan.doubtful_mailboxes = doubtful_mailboxes(common, next);

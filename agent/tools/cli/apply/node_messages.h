@@ -12,6 +12,7 @@
 #include <vector>
 #include "agent/tools/cli/apply/backup_file.h"
 #include "agent/tools/cli/setup/node_survey.h"
+#include "agent/tools/cli/witness/witness_disk.h"
 
 namespace hapair::cli {
 
@@ -40,9 +41,11 @@ enum class ApplyStep : std::uint8_t {
   plan_restore,      // answers RestorePlan, and changes nothing
   has_shares,        // answers whether the file or hapaird still has the entries `text` of a pool
   // The rest needs 0.6.0.
-  lasting_name,       // answers the lasting name of the disk `text`
-  read_mailbox_mark,  // answers the mark that the other node has written to the disk `mailbox`
-  copy_files,         // creates those of `secrets` that are missing
+  lasting_name,        // answers the lasting name of the disk `text`
+  read_mailbox_mark,   // answers the mark that the other node has written to the disk `mailbox`
+  copy_files,          // creates those of `secrets` that are missing
+  log_in_to_witness,   // to those in `witnesses`
+  log_out_of_witness,  // of those that the configuration no longer has
 };
 
 struct NodeIdentity {
@@ -56,6 +59,8 @@ struct NodeIdentity {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodeIdentity, pair, node, file_fingerprint, own_text, pools, running,
                                                 changing)
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WitnessSecrets, initiator, target)
 
 // What one node is to have.
 struct Delivery {
@@ -73,17 +78,22 @@ struct Delivery {
   std::string pool;                                  // to grow
   std::uint64_t disk_bytes = 0;                      // see Growth
   std::map<std::string, FileAttributes> attributes;  // of a new configuration, and of `secrets` in a restore
-  std::vector<std::string> more_files;  // to collect, because the other node has found that they are needed
-  bool resumes = false;                 // an interrupted restore may have started the daemons
-  std::size_t mailbox = 0;              // a position in ccm.mailbox_disks
-  bool repair = false;                  // see ApplyOptions
-  bool restores = false;                // the pair comes from a backup
-  std::set<std::string> offered_files;  // see missing_files.h
+  std::vector<std::string> more_files;              // to collect, because the other node has found that they are needed
+  bool resumes = false;                             // an interrupted restore may have started the daemons
+  std::size_t mailbox = 0;                          // a position in ccm.mailbox_disks
+  bool repair = false;                              // see ApplyOptions
+  bool restores = false;                            // the pair comes from a backup
+  std::set<std::string> offered_files;              // see missing_files.h
+  std::map<std::string, WitnessSecrets> witnesses;  // by device
+  bool needs_witness = false;                       // a node that lacks its disk logs in again
+  std::string volume;                               // see Growth
+  std::uint64_t volume_bytes = 0;                   // likewise
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
                                                 restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes,
-                                                mailbox, repair, restores, offered_files)
+                                                mailbox, repair, restores, offered_files, witnesses, needs_witness,
+                                                volume, volume_bytes)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 
@@ -123,14 +133,17 @@ struct NodePlan {
   std::set<std::size_t> doubtful_mailboxes;       // see shared_mailboxes.h
   std::set<std::string> missing_files;            // of the offered ones
   std::vector<std::string> absent_mailbox_disks;  // of the new ones
-  bool has_initramfs_hook = true;                 // 0.5.0 does not say
+  std::vector<std::string> witness_logins;        // see pending_witness_logins()
+  bool has_former_witness = false;
+  bool has_initramfs_hook = true;  // 0.5.0 does not say
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodePlan, problems, warnings, preparation, writes_file, records_file,
                                                 needs_key, needs_secrets, has_state, was_applied, edited, activation,
                                                 changes, removed_pools, ignored_hold, new_mailbox_disks,
                                                 changed_pools_served, links_change, held, initramfs, outdated_node,
                                                 notes, shared_disks, shows_sharing, doubtful_mailboxes, missing_files,
-                                                absent_mailbox_disks, has_initramfs_hook)
+                                                absent_mailbox_disks, witness_logins, has_former_witness,
+                                                has_initramfs_hook)
 
 struct CollectedFiles {
   Backup::Files contents;

@@ -21,6 +21,7 @@
 #include "agent/tools/cli/apply/share_commands.h"
 #include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
+#include "agent/tools/cli/witness/witness_login.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
 #include "ccm/base/replace_file.h"
@@ -165,8 +166,18 @@ StepResult set_partner_hold(const Common& common, bool hold) {
 
 StepResult initialize_mailboxes(const Common& common, const agent::AgentConfig& config) {
   for (const std::string& device : new_mailbox_disks(common, config)) {
+    if (witness_disk_at(device) && !path_exists(device)) continue;  // --force has skipped the login
     const auto made = make_mailbox_area(device, {config.pair.pair, config.pair.node, config.pair.partner}, false);
     if (!made) return std::unexpected(made.error());
+  }
+  return {};
+}
+
+StepResult log_in_to_witnesses(const Delivery& delivery, const agent::AgentConfig& config) {
+  for (const WitnessDisk& disk : witness_disks_of(config.pair)) {
+    const auto secrets = delivery.witnesses.find(disk.device());
+    if (secrets == delivery.witnesses.end()) continue;
+    if (auto done = log_in_to_witness(config.pair, disk, secrets->second); !done) return done;
   }
   return {};
 }
@@ -187,6 +198,10 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
     case ApplyStep::activate:
       if (auto done = activate_node(common, delivery, config); !done) return done;
       return carry_out_all(pending_cleanup(config.pools));
+    case ApplyStep::log_out_of_witness:
+      return log_out_of_former_witnesses(config.pair);
+    case ApplyStep::log_in_to_witness:
+      return log_in_to_witnesses(delivery, config);
     case ApplyStep::hold:
     case ApplyStep::release:
       return set_takeover_hold(common, step == ApplyStep::hold);

@@ -54,6 +54,8 @@ class PairApply {
     }
     report_.show_plan(notes, plans_, steps);
     if (options_.dry_run) return report_.finish(std::nullopt, {});
+    if (const auto done = request_.first_step ? request_.first_step() : std::expected<void, std::string>(); !done)
+      return report_.refuse(Exit::configuration, {done.error()});
     if (!steps.empty()) wait_for_starts_and_stops(common_, std::bind_front(&ApplyReport::waiting_for, &report_));
     // A stop may have failed during the wait.
     if (const std::string conflict = find_conflict(); !conflict.empty())
@@ -105,6 +107,7 @@ class PairApply {
       delivery.replaces_server = request_.replaces_server;
       delivery.restores = request_.restores;
       delivery.repair = options_.repair;
+      delivery.needs_witness = request_.first_step != nullptr;
       for (const std::string& path :
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
         if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];
@@ -160,6 +163,8 @@ class PairApply {
     if (options_.partner_down && (own.links_change || own.held))
       return "the links cannot change while " + partner + " is down, because it could not rejoin";
     if (const auto files = delivery_of_files(theirs.missing_files); !files) return files.error();
+    if (!own.witness_logins.empty() && options_.partner_down) return "a new witness needs both nodes";
+    if (!own.witness_logins.empty() && !theirs.shows_sharing) return "upgrade " + partner + " before you add a witness";
     if (std::string lack = options_.force ? "" : find_lack(); !lack.empty()) return lack + ", or add --force";
     if (options_.force || request_.replaces_server) return {};
     if (std::ranges::count(plans_, nodes_[kOwnNode].name(), &NodePlan::outdated_node) > 0)
@@ -198,6 +203,24 @@ class PairApply {
     return delivery;
   }
 
+  // A new node gets the key later, so it cannot derive the secrets itself.
+  [[nodiscard]] std::expected<void, std::string> log_in(const PairNode& node, Delivery delivery,
+                                                        const std::vector<std::string>& devices) {
+    const auto keys = ccm::load_keys(key_file_);
+    if (!keys) return std::unexpected(keys.error());
+    for (const std::string& device : devices) {
+      if (const auto disk = witness_disk_at(device)) delivery.witnesses[device] = witness_secrets(keys->storage, *disk);
+    }
+    const auto done = node.change(ApplyStep::log_in_to_witness, delivery);
+    if (done || delivery.needs_witness) return done;
+    // A witness can be replaced only while both nodes run, so a lost one must not block a new server.
+    const std::string afterwards = "give the pair a new disk with hapair witness replace";
+    if (!options_.force)
+      return std::unexpected(done.error() + ". If it is lost, add --force, and afterwards " + afterwards);
+    report_.add_note(node.name() + " runs without the witness, so " + afterwards + ".");
+    return {};
+  }
+
   std::expected<void, std::string> take(const OrderedStep& step) {
     Delivery& delivery = deliveries_.at(step.node);
     const PairNode& node = nodes_.at(step.node);
@@ -212,6 +235,7 @@ class PairApply {
       if (!own.config()) return std::unexpected(joined(own.config().error(), "; "));
       return compare_mailboxes(*own.config(), mailboxes_to_compare(plans_), node, delivery, options_.force);
     }
+    if (step.step == ApplyStep::log_in_to_witness) return log_in(node, delivery, plans_.at(step.node).witness_logins);
     if (step.step == ApplyStep::copy_files) {
       const auto files = delivery_of_files(plans_.at(step.node).missing_files);
       return files ? node.change(step.step, *files) : std::unexpected(files.error());

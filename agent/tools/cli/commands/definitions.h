@@ -5,13 +5,15 @@
 
 namespace hapair::cli {
 
-void add_status_commands(CommandLine& line);  // status, rails, clients, top, fleet, why, events, fsm
-void add_acting(
-    CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state, phase
+void add_status_commands(CommandLine& line);  // status, rails, clients, top, fleet, why, events
+void add_fsm(CommandLine& line);
+void add_phase(CommandLine& line);
+void add_acting(CommandLine& line);  // takeover, giveback, confirm-down, maintenance, disable, enable, reset-state
 void add_mailbox(CommandLine& line);
 void add_drbd(CommandLine& line);
 void add_cluster(CommandLine& line);  // for Pacemaker's agents
-void add_others(CommandLine& line);   // check, version
+void add_check(CommandLine& line);
+void add_version(CommandLine& line);
 void add_fence(CommandLine& line);
 void add_fence_results(CommandLine& line, arguments::Command fence);
 void add_watchdog(CommandLine& line);

@@ -97,7 +97,9 @@ void add_acting(CommandLine& line) {
   line.add("reset-state", {.what = "discard an unreadable ownership record", .example = "hapair reset-state --yes"},
            [&line, certain] { return reset_state(line.common(), *certain); })
       .add_flag("--yes", *certain, "confirm that you know which node serves the pools");
+}
 
+void add_phase(CommandLine& line) {
   const auto phase = std::make_shared<std::string>();
   line.add("phase",
            {.what = "report this node's boot or shutdown phase to ccmd",

@@ -92,7 +92,9 @@ void add_status_commands(CommandLine& line) {
   line.add("fleet", {.what = "show every pair in the Corosync group (needs corosync.fleet)", .example = "hapair fleet"},
            [&line] { return show_fleet(line.common()); });
   add_records(line);
+}
 
+void add_fsm(CommandLine& line) {
   const auto format = std::make_shared<std::string>("text");
   line.add("fsm",
            {.what = "print the pool state machine",

@@ -49,7 +49,7 @@ void add_mailbox(CommandLine& line) {
       [&line, devices] { return check_mailboxes(line.common(), *devices); }, mailbox));
 }
 
-void add_others(CommandLine& line) {
+void add_check(CommandLine& line) {
   const auto files = std::make_shared<std::vector<std::string>>();
   line.add("check",
            {.what = "validate a configuration and its key, or compare both nodes' files",
@@ -62,6 +62,9 @@ void add_others(CommandLine& line) {
            })
       .add_option("file", *files, "the file (default: as --config); give two to compare them")
       .type_name("FILE");
+}
+
+void add_version(CommandLine& line) {
   line.add("version",
            {.what = "print the version", .example = "hapair version", .endings = {{0, "success"}, {2, "usage error"}}},
            [&line] { return show_version(line.common()); });

@@ -27,6 +27,7 @@
 #include "agent/tools/cli/setup/pair_questions.h"
 #include "agent/tools/cli/setup/protection_plan.h"
 #include "agent/tools/cli/setup/value_check.h"
+#include "agent/tools/cli/witness/witness_host.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
 #include "agent/types/drbd/drbd_setup.h"
@@ -34,6 +35,7 @@
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/fd.h"
 #include "ccm/base/join.h"
+#include "ccm/base/shell_quoted.h"
 #include "ccm/wire/mac.h"
 
 namespace hapair::cli {
@@ -233,7 +235,8 @@ std::string refuse_without_proof(const InitOptions& options, const PairPlan& pla
       dialog.ask("Without a fence device, no takeover is automatic. Go on", "no", take_yes_or_no).value_or(false))
     return {};
   return "no takeover would be automatic, because nothing could prove that a failed node has stopped. Give --fence and "
-         "--partner-fence, disks that can be reserved, or --mailbox; or accept it with --without fencing. Nothing was "
+         "--partner-fence, disks that can be reserved, --mailbox or --witness; or accept it with --without fencing. "
+         "Nothing was "
          "written";
 }
 
@@ -243,21 +246,43 @@ bool wants_apply(const InitOptions& options, const PairSurvey& survey, Dialog& d
   return dialog.ask("\nSet up and start both nodes now", "yes", take_yes_or_no).value_or(false);
 }
 
+std::string apply_command(const InitOptions& options) {
+  if (options.witness.empty()) return "hapair apply";
+  return "hapair witness add " + shell_quoted(options.witness) +
+         (options.witness_via.empty() ? "" : " --witness-via " + shell_quoted(options.witness_via));
+}
+
+// Also tests the login, before anything is written.
+std::expected<WitnessDisk, std::string> plan_witness(const InitOptions& options, const PairSurvey& survey) {
+  if (!options.mailboxes.empty()) return std::unexpected("it is the mailbox disk, so leave out --mailbox");
+  auto disk = new_witness_disk(options.witness, {survey.own, survey.partner.value_or(NodeSurvey())}, {});
+  if (!disk) return disk;
+  const auto reached = WitnessHost(options.witness, options.witness_via).has({}, *disk);
+  return reached ? disk : std::unexpected(reached.error());
+}
+
 // The partner is new or was to be replaced, so the file that was just written for it counts, and not one that it has.
 ApplyOutcome apply_new_pair(const Common& common, const InitOptions& options, const std::vector<PlannedFile>& files) {
   const auto pair = contact_pair(common, {.via = options.via});
   if (!pair) {
-    print_error("hapair: " + pair.error().text + "; then run: hapair apply");
+    print_error("hapair: " + pair.error().text + "; then run: " + apply_command(options));
     return {pair.error().exit, {{"error", pair.error().text}}};
   }
   ApplyRequest request = merged_request(common, *pair, pair->text, files.back().content);
   request.notes.clear();
   request.replaces_server = options.force;
-  request.repeat_with = "run: hapair apply";
+  request.repeat_with = "run: " + apply_command(options);
+  const std::vector<WitnessDisk> disks = witness_disks_of(pair->config.pair);
+  const auto offer = [&]() -> std::expected<void, std::string> {
+    const auto keys = ccm::load_keys(pair->config.pair.key_file);
+    if (!keys) return std::unexpected(keys.error());
+    return WitnessHost(options.witness, options.witness_via).offer(keys->storage, disks.front());
+  };
+  if (!options.witness.empty() && !disks.empty()) request.first_step = offer;
   return apply_to_pair(common, *pair, request, {.via = options.via});
 }
 
-Exit initialise(Common common, const InitOptions& options) {
+Exit initialise(Common common, InitOptions options) {
   if (!options.folder.starts_with('/'))
     return complain(common, {Exit::usage, "--dir: found \"" + options.folder + "\"; allowed: an absolute path"});
   const std::string own = options.folder + "/hapair.json";
@@ -285,13 +310,18 @@ Exit initialise(Common common, const InitOptions& options) {
   survey.partner = std::move(*partner);
   if (survey.partner) survey.own.bmc = own_bmc_address();
   keep_common_hardware(survey);
+  if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
+  if (!options.witness.empty()) {
+    const auto disk = plan_witness(options, survey);
+    if (!disk) return complain(common, {Exit::failed, "--witness: " + disk.error() + ". Nothing was written"});
+    options.mailboxes = {disk->device()};
+  }
   if (const auto planned = plan_pair(options, survey, dialog, *plan); !planned)
     return complain(common, {Exit::usage, planned.error()});
   name_replicas(common, options, survey, *plan);
   const std::vector<std::string> protection = plan_protection(survey.own, probes_for(survey), options.without, *plan);
   if (const std::string refusal = refuse_without_proof(options, *plan, dialog); !refusal.empty())
     return complain(common, {Exit::usage, refusal});
-  if (!ccm::start_crypto()) return complain(common, {Exit::failed, "cannot get random data for the key"});
   const std::vector<std::string> new_identities = keep_identities(own, *plan);
   const std::vector<PlannedFile> files = files_of(*plan, options.folder);
   if (const std::string there = refuse_existing({files.back().path}); !there.empty())
@@ -335,8 +365,9 @@ Exit initialise(Common common, const InitOptions& options) {
     exit = outcome.exit;
     json["apply"] = std::move(outcome.json);
     json["copy"] = json["next"] = Json::array();
-  } else if (survey.partner) {
-    show("To set up and start both nodes:", {"hapair apply"});
+  } else if (survey.partner || !options.witness.empty()) {
+    show("To set up and start both nodes:", {apply_command(options)});
+    if (!options.witness.empty()) json.update({{"copy", Json::array()}, {"next", {apply_command(options)}}});
   } else {
     show("Copy to " + plan->partner + ":", copies_of(*plan, options.folder));
     show("Then:", next_of(*plan));
@@ -395,6 +426,9 @@ void add_init(CommandLine& line) {
       "'AGENT NAME=VALUE...'");
   add("--mailbox", options->mailboxes, "a shared partition for heartbeats, and for leases if there is a watchdog",
       "DEVICE");
+  add("--witness", options->witness, "a third Debian machine, which is set up over ssh to offer the mailbox disk",
+      "HOST");
+  add("--witness-via", options->witness_via, kWitnessViaHelp, "COMMAND");
   add("--pool", options->pools,
       "storage, its service and its address: name=,home=,device=,directory=,ip=,service=,clients=", "KEY=VALUE,...");
   add("--without", options->without,

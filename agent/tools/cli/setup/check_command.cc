@@ -22,6 +22,7 @@
 #include "agent/tools/cli/setup/quorum_check.h"
 #include "agent/tools/cli/setup/reservation_check.h"
 #include "agent/tools/cli/setup/value_check.h"
+#include "agent/tools/cli/witness/witness_login.h"
 #include "agent/tools/render/answer.h"
 #include "agent/tools/render/forecast_text.h"
 #include "agent/tools/render/watchdog_text.h"
@@ -84,6 +85,14 @@ std::vector<std::string> warnings_of(const agent::AgentConfig& config, const Quo
   }
   for (const ccm::NetworkConfig& network : config.pair.networks) {
     if (network.device.empty() || ::access(network.device.c_str(), F_OK) == 0) continue;
+    if (const auto witness = witness_disk_at(network.device)) {
+      if (pending_witness_logins(config.pair).empty())
+        warnings.push_back(
+            fmt::format("the witness {0} does not offer its disk, so there are no leases. Switch it on, "
+                        "or run: hapair witness add {0}",
+                        witness->address));
+      continue;
+    }
     warnings.push_back(
         fmt::format("the mailbox disk {0} does not exist, so it carries no heartbeats{1}. Connect it, or correct "
                     "ccm.mailbox_disks. Prepare a new disk once for both nodes: hapair mailbox init {0}",

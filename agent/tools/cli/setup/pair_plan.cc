@@ -91,7 +91,8 @@ std::string ccm_text(const PairPlan& plan, Side side) {
   }
   if (!disks.empty()) {
     parts.push_back(
-        "    // Prepare each disk once, for both nodes: hapair mailbox init DEVICE\n    \"mailbox_disks\": [\n" +
+        "    // Shared disks for heartbeats and leases. hapair apply initializes a blank one.\n    \"mailbox_disks\": "
+        "[\n" +
         comma_lines(disks) + "\n    ]");
   }
   if (!plan.watchdog.empty()) {

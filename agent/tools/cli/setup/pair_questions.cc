@@ -170,7 +170,7 @@ void list_disks(const NodeSurvey& survey, bool of_both, const Dialog& dialog) {
 
 void plan_mailboxes(const InitOptions& options, const NodeSurvey& survey, Dialog& dialog, PairPlan& plan) {
   for (const std::string& given : options.mailboxes) {
-    const auto path = take_path(agent::lasting_path(given));
+    const auto path = take_path(options.witness.empty() ? agent::lasting_path(given) : given);
     if (!path) dialog.fail("--mailbox: " + path.error());
     plan.mailboxes.push_back(path.value_or(""));
   }

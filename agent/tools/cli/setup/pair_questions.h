@@ -17,6 +17,8 @@ struct InitOptions {
   std::string partner;
   std::vector<std::string> links;  // "10.11.0.1=10.11.0.2"
   std::vector<std::string> mailboxes;
+  std::string witness;  // its host
+  std::string witness_via;
   std::string fence;
   std::string partner_fence;
   std::vector<std::string> pools;
