@@ -55,6 +55,7 @@ class Output(HealthPair):
         self.assertLessEqual(len(status.splitlines()), 12)
         self.assertLessEqual(max(map(len, status.splitlines())), 100)
         self.assert_sample("hapair status", status)
+        self.assertRegex(self.hapair("alpha", "pool", "list").stdout, r"FREE\n.* [0-9.]+ [MG]iB\n")
         self.assertIn("silence", self.hapair("alpha", "status", "--verbose").stdout)
         self.wait_for_both(
             "the client is listed",

@@ -1,5 +1,5 @@
 hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
-  ALONE witness/witness_host.cc
+  ALONE apply/witness_host.cc
   SOURCES apply/apply_commands.cc apply/apply_order.cc apply/apply_report.cc apply/config_text.cc apply/initramfs.cc
           apply/join_command.cc apply/missing_files.cc apply/node_files.cc apply/node_inspection.cc apply/node_messages.cc apply/node_steps.cc
           apply/pair_apply.cc apply/pair_file.cc apply/pair_lock.cc apply/pair_node.cc apply/partner_shell.cc apply/pool_edit_commands.cc
@@ -25,13 +25,13 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           setup/pool_plan.cc setup/resource_check.cc
           setup/protection_plan.cc setup/readiness_check.cc setup/storage_check.cc setup/network_managers.cc
           setup/option_list.cc setup/pair_questions.cc setup/value_check.cc
-          witness/witness_commands.cc witness/witness_disk.cc witness/witness_edit.cc witness/witness_host.cc witness/witness_login.cc
+          apply/witness_commands.cc witness/witness_disk.cc apply/witness_edit.cc apply/witness_host.cc witness/witness_login.cc
   LINKS hapair_ccm_version Threads::Threads fmt::fmt hapair_agent_alerts hapair_agent_drills hapair_agent_fencing hapair_agent_metrics
         hapair_agent_drbd hapair_agent_health hapair_agent_history_views hapair_agent_readiness hapair_agent_reservation PkgConfig::SODIUM
         hapair_agent_os hapair_agent_resources hapair_agent_state hapair_agent_storage hapair_ccm_client hapair_ccm_config hapair_ccm_watchdog
   PUBLIC_LINKS hapair_agent_client hapair_agent_config hapair_agent_reachability hapair_agent_render hapair_agent_rules hapair_agent_type_setup hapair_arguments hapair_ccm_base
                hapair_ccm_wire hapair_proto nlohmann_json::nlohmann_json)
-set_source_files_properties(witness/witness_host.cc PROPERTIES
+set_source_files_properties(apply/witness_host.cc PROPERTIES
   COMPILE_DEFINITIONS "HAPAIR_WITNESS_SCRIPT=\"${CMAKE_CURRENT_SOURCE_DIR}/witness/witness_target.py\""
   OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/witness/witness_target.py SKIP_PRECOMPILE_HEADERS ON)
 

@@ -79,11 +79,11 @@ std::string table_text(const std::vector<TableRow>& rows, const Style& style) {
   return out;
 }
 
-std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& style) {
+std::string pool_table(const RepeatedPtrField<PoolSummary>& pools, const Style& style, bool with_space) {
   std::vector<TableRow> rows{{"POOL", "NODE", "STATE", "SERVICE", "ADDRESS", "CLIENTS", "HOME"}};
   const bool replicates =
       std::ranges::any_of(pools, [](const PoolSummary& pool) { return !pool.replication().empty(); });
-  const bool has_space = std::ranges::any_of(pools, &PoolSummary::has_free_bytes);
+  const bool has_space = with_space && std::ranges::any_of(pools, &PoolSummary::has_free_bytes);
   if (has_space) rows.front().emplace_back("FREE");
   if (replicates) rows.front().emplace_back("REPLICATION");
   for (const PoolSummary& pool : pools) {

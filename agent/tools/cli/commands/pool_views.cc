@@ -28,7 +28,7 @@ Exit list_pools(const Common& common) {
   if (!status) return complain(common, status.error());
   control::v1::PoolList list;
   *list.mutable_pools() = status->health().pools();
-  common.json ? print_json(json_of(list)) : print(pool_table(list.pools(), style_of_terminal()));
+  common.json ? print_json(json_of(list)) : print(pool_table(list.pools(), style_of_terminal(), true));
   return Exit::ok;
 }
 

@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/tools/cli/apply/pair_file.h"
+#include "agent/tools/cli/apply/witness_edit.h"
+#include "agent/tools/cli/apply/witness_host.h"
 #include "agent/tools/cli/witness/witness_disk.h"
-#include "agent/tools/cli/witness/witness_edit.h"
-#include "agent/tools/cli/witness/witness_host.h"
 #include "agent/types/iscsi/lio_wwid.h"
 
 namespace hapair::cli {

@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "agent/tools/cli/apply/apply_commands.h"
+#include "agent/tools/cli/apply/witness_edit.h"
+#include "agent/tools/cli/apply/witness_host.h"
 #include "agent/tools/cli/setup/check_command.h"
-#include "agent/tools/cli/witness/witness_edit.h"
-#include "agent/tools/cli/witness/witness_host.h"
 #include "agent/tools/render/answer.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/shell_quoted.h"

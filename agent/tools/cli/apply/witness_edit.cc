@@ -1,4 +1,4 @@
-#include "agent/tools/cli/witness/witness_edit.h"
+#include "agent/tools/cli/apply/witness_edit.h"
 
 #include <fmt/core.h>
 

@@ -1,4 +1,4 @@
-#include "agent/tools/cli/witness/witness_host.h"
+#include "agent/tools/cli/apply/witness_host.h"
 
 #include <fmt/core.h>
 
