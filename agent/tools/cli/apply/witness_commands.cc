@@ -58,7 +58,7 @@ std::expected<WitnessedPair, Failure> contact_for_witness(const Common& common, 
 }
 
 // Keeps the pair's disk if the machine has it. Any other disk gets a new name, so that no node takes it for the old
-// one, and no old image is ever used again.
+// one.
 std::expected<WitnessDisk, Failure> choose_disk(const WitnessedPair& pair, const WitnessOptions& options,
                                                 const std::array<NodeSurvey, 2>& surveys, bool replaces) {
   std::vector<std::string> served;
@@ -84,8 +84,8 @@ void clean_former_witness(const WitnessedPair& pair, const std::string& host, co
                           const std::vector<WitnessDisk>& in_use) {
   if (const auto done = WitnessHost(host, via).keep_only(pair.storage_key, in_use); !done) {
     print(
-        fmt::format("The former disk was not deleted, and does no harm: {}\nTo delete it later, run: hapair witness "
-                    "remove {}\n",
+        fmt::format("The former disk was not deleted: {}\nAn older configuration or backup would use it again. When "
+                    "that machine is back, run: hapair witness remove {}\n",
                     done.error(), shell_quoted(host)));
   }
 }
@@ -136,7 +136,9 @@ Exit remove_witness(const Common& common, const WitnessOptions& options) {
     pair->request.text = without_witness(pair->request.text, pair->nodes());
     pair->request.notes.emplace_back("Without a witness, a loss of mains power needs an operator.");
   }
-  pair->request.notes.push_back(fmt::format("The pair's disk on {} is deleted.", named->address));
+  if (current && !in_use) pair->request.notes.push_back("The witness " + current->address + " stays in use.");
+  pair->request.notes.push_back(
+      fmt::format("The disks on {} that the pair no longer uses will be deleted.", named->address));
   const Exit applied = apply_request(common, pair->contact, pair->request, options.apply);
   if (applied != Exit::ok || options.apply.dry_run) return applied;
   clean_former_witness(*pair, options.host.empty() ? named->address : options.host, options.via,
