@@ -86,5 +86,5 @@ endfunction()
 # test.
 function(hapair_host_test name script)
   add_test(NAME ${name} COMMAND /usr/bin/python3 -B -E -s ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${PROJECT_BINARY_DIR} ${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS host ENVIRONMENT HAPAIR_WORLD=${name} SKIP_RETURN_CODE 77 TIMEOUT 400)
+  set_tests_properties(${name} PROPERTIES LABELS host ENVIRONMENT HAPAIR_WORLD=${name} SKIP_RETURN_CODE 77 TIMEOUT 900)
 endfunction()

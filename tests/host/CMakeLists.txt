@@ -103,6 +103,8 @@ set_tests_properties(host.command-lines PROPERTIES LABELS host TIMEOUT 120)
 
 # These check what happens when the kernel reuses loop devices and namespace numbers, which no other test may take meanwhile.
 set_tests_properties(host.TheWatcher host.PowerOff PROPERTIES RUN_SERIAL ON)
+# A node must stop its pool within the shipped 10 s here. Other tests' load can make it miss that, and it is then reset.
+set_tests_properties(host.split PROPERTIES RUN_SERIAL ON)
 
 set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
 # These test the tools of the demo and of the other tests, and not the product.
