@@ -22,7 +22,9 @@ file(MAKE_DIRECTORY ${ocf_root}/resource.d)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/resource-agents ${ocf_root}/resource.d/hapair SYMBOLIC)
 set_property(SOURCE combination.cc APPEND PROPERTY COMPILE_DEFINITIONS HAPAIR_OCF_ROOT="${ocf_root}")
 
-hapair_program(run_scenario UNITY FRONT_END SOURCES run_scenario.cc script.cc script_operations.cc LINKS hapair_test_world fmt::fmt)
+hapair_library(hapair_test_script UNITY FRONT_END SOURCES script.cc script_operations.cc
+  LINKS fmt::fmt PUBLIC_LINKS hapair_test_world)
+hapair_program(run_scenario FRONT_END SOURCES run_scenario.cc LINKS hapair_test_script fmt::fmt)
 file(GLOB scenarios CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.scenario)
 foreach(scenario ${scenarios})
   get_filename_component(name ${scenario} NAME_WE)

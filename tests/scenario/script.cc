@@ -357,6 +357,7 @@ void Script::reset_intervals() {
   options.network = network_;
   options.rails = rails_;
   options.vetoes = vetoes_;
+  options.failed_write_lands = failed_writes_land_;
   options.watchdog = watchdog_;
   options.dead_watchdog = dead_watchdog_;
   options.watchdog_tested = watchdog_tested_;
@@ -429,6 +430,8 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
       watchdog_ = words[2] == "on";
       dead_watchdog_ = words[2] == "dead";
       watchdog_tested_ = words[2] != "untested";
+    } else if (words[1] == "failed-writes") {
+      failed_writes_land_ = words[2] == "land";
     } else if (words[1] == "gate") {
       gate_ = words[2] == "on";
     } else if (words[1] == "on-stop-failure") {
@@ -504,6 +507,12 @@ std::expected<void, std::string> Script::run_command(const std::string& line, st
     const auto time = duration_of(words.back());
     if (!pool || !time || *pool >= replicated_pools_) return std::unexpected("resync-time POOL TIME");
     world_->replicated_disks()[*pool].set_resync_time(*time);
+    return {};
+  }
+  if (what == "forbid-reset-loops") {
+    // From now on, each node may be fenced or reset once.
+    loop_bounds_ = std::make_shared<LoopBounds>(LoopBounds{.restarts = 1, .moves = 4});
+    world_->add_checker(loop_checker(loop_bounds_));
     return {};
   }
   if (what == "mailbox-replaced") {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/scenario/checker.h"
 #include "tests/scenario/world.h"
 
 namespace hapair::world {
@@ -46,6 +47,8 @@ class Script {
   bool mailbox_beats_ = false;
   ccm::PoisonReset poison_reset_ = ccm::PoisonReset::watchdog;
   bool vetoes_ = false;
+  bool failed_writes_land_ = false;
+  std::shared_ptr<LoopBounds> loop_bounds_;
   bool watchdog_ = false;
   bool gate_ = false;
   bool dead_watchdog_ = false;

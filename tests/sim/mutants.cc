@@ -70,8 +70,22 @@ Ended simulate(const std::string& program, std::uint64_t first, std::uint64_t ru
                           first, runs, jobs));
 }
 
+bool find_by_scenario(const Mutant& mutant) {
+  const auto play = [&mutant](const std::string& program) {
+    return call(fmt::format("'{}/tests/{}' '{}/../../scenario/{}.scenario'", HAPAIR_BUILD, program, HAPAIR_MUTANTS,
+                            mutant.scenario));
+  };
+  const std::string printed = "\n" + play("simulator/mutants/sim-" + mutant.name).printed;
+  const std::size_t at = printed.find("\nchecker: ");
+  const bool found = at != std::string::npos && play("scenario/run_scenario").status == 0;
+  fmt::print("{:<32} {} the scenario {}: {}\n", mutant.name, found ? "found by" : "NOT FOUND by", mutant.scenario,
+             found ? printed.substr(at + 1, printed.find('\n', at + 1) - at - 1) : mutant.mistake);
+  return found;
+}
+
 // A seed proves nothing if the unchanged code fails it too.
 bool find_mutant(const Mutant& mutant, unsigned jobs) {
+  if (!mutant.scenario.empty()) return find_by_scenario(mutant);
   const std::string program = "simulator/mutants/sim-" + mutant.name;
   std::uint64_t first = mutant.seed;
   Ended ran = first == 0 ? Ended() : simulate(program, first, 1, 1);
@@ -108,8 +122,10 @@ std::expected<std::vector<Mutant>, std::string> read_mutants() {
     Mutant mutant{entry.path().stem(), head["file"], head["mistake"], head["rule"], number_of(head["within"])};
     mutant.combined = head["seeds"] == "combined";
     mutant.seed = number_of(head["seed"]);
-    if (mutant.file.empty() || mutant.mistake.empty() || mutant.rule.empty() || mutant.within == 0) {
-      return std::unexpected(entry.path().string() + ": its head must have file, mistake, rule and within (runs)");
+    mutant.scenario = head["scenario"];
+    if (mutant.file.empty() || mutant.mistake.empty() || mutant.rule.empty() ||
+        (mutant.within == 0 && mutant.scenario.empty())) {
+      return std::unexpected(entry.path().string() + ": its head needs file, mistake, rule, and within or scenario");
     }
     mutants.push_back(std::move(mutant));
   }
@@ -119,7 +135,7 @@ std::expected<std::vector<Mutant>, std::string> read_mutants() {
 }
 
 bool find_mutants(const std::vector<Mutant>& mutants, unsigned jobs) {
-  std::string targets;
+  std::string targets = " run_scenario";
   for (const Mutant& mutant : mutants) targets += " sim-" + mutant.name;
   fmt::print("building {} mutants\n", mutants.size());
   const Ended built =

@@ -17,6 +17,9 @@ struct Mutant {
   bool combined = false;     // "seeds: combined": the runs begin at kFirstCombinedSeed
   // The seed that last found it; 0 if there is none. It is tried before the search, which can take many minutes.
   std::uint64_t seed = 0;
+  // In place of runs, for a mistake that random faults hardly ever reach. A checker must object; another log is not
+  // enough.
+  std::string scenario{};
 };
 // By their names; the error is a sentence about the folder or a file.
 std::expected<std::vector<Mutant>, std::string> read_mutants();
