@@ -65,6 +65,7 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
   if (silence_.lasts() && !was_silent) {
     const bool watched = before != Verdict::unknown && (view() || !deaf());
     contact_.on_silence(watched ? std::optional(silence_.since()) : std::nullopt, acknowledged_at);
+    note_own_absence(now, before != Verdict::unknown, acknowledged_at);
   }
   if ((verdict() == Verdict::unreachable || deaf()) && !went_down_ && !proof_.covers_copies()) {
     incoming_.on_split(silence_.last_heard(), contact_.get());
@@ -76,6 +77,16 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
   for (const heartbeat::Evidence& evidence : assessment_.because)
     out_.log(evidence.when, decision_, msg::EvidenceSeen{evidence});
   out_.log(assessment_.since, decision_, msg::VerdictReached{verdict(), now - assessment_.since});
+}
+
+// Called when a silence begins. A node that was stalled does not know when the links failed. One whose hapaird was gone
+// does, and from then on its partner has kept its turns.
+void PartnerTracker::note_own_absence(Instant now, bool watched, std::optional<Instant> acknowledged_at) {
+  const std::optional<Contact>& contact = contact_.get();
+  if (!contact || !acknowledged_at) return;
+  if (!watched) return incoming_.on_absence(*acknowledged_at, *contact);
+  if (now - *acknowledged_at >= std::min<Duration>(contact->partner.wait, config_.policy.silence))
+    incoming_.on_absence(now, *contact);
 }
 
 void PartnerTracker::log_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before) {

@@ -131,6 +131,7 @@ class PartnerTracker {
  private:
   void log_hung_consumer(Instant now, const std::string& before);
   void follow_boot(const BootId& boot_id);
+  void note_own_absence(Instant now, bool watched, std::optional<Instant> acknowledged_at);
   void note_going_down(heartbeat::Verdict before);
   void prove_by_boot(Instant now);
   void prove_by_shutdown(Instant now);

@@ -24,6 +24,12 @@ void IncomingPowerOff::on_split_ended(Instant now, const std::optional<Contact>&
     until_ = now + contact->partner.acting;
 }
 
+void IncomingPowerOff::on_absence(Instant last_chance, const Contact& contact) {
+  if (contact.partner.acting == Duration{}) return;
+  until_ = std::max(until_, std::optional(last_chance + contact.partner.acting));
+  sender_ = contact.partner_boot;
+}
+
 void IncomingPowerOff::on_status(Instant now, const BootId& boot, const PartnerView& view) {
   if (view.power_off_sent == true) {
     until_ = now + view.fence_timing.acting;

@@ -21,6 +21,9 @@ class IncomingPowerOff {
   void on_split(Instant last_heard, const std::optional<Contact>& contact);
   // The partner is heard again, or is known to be off.
   void on_split_ended(Instant now, const std::optional<Contact>& contact);
+  // The partner keeps no turn when it fences a node that hangs, or whose hapaird is gone. This node was in such a state
+  // until `last_chance`, and has not been able to ask since.
+  void on_absence(Instant last_chance, const Contact& contact);
   // This node has fenced the partner in its own turn, when the partner's was over.
   void on_fenced() { split_since_.reset(); }
   // Called at every step while the partner responds.
