@@ -85,6 +85,8 @@ const Transition* PoolMachine::fire(Instant now, Trigger trigger, const PoolFact
   if (resumes(*row) || row->to == PoolState::acquiring) {
     if (!trigger.permit) return nullptr;
     permit_ = std::move(trigger.permit);
+    if (permit_->kind() != PermitKind::held)
+      must_take_disks_ = config_.pools[index_].reserves_disks && permit_->kind() != PermitKind::released;
   }
   if ((at_rest() || state_ == PoolState::released) && decision_ != trigger.decision)
     open_decision(now, trigger.decision);
@@ -232,7 +234,8 @@ void PoolMachine::enter(Instant now, const Transition& row, const PoolFacts& fac
       return;
     case PoolState::unsettled:
       drop_permit();
-      if (row.guard == Guard::partner_proven_down && stop_cause_ == StopCause::failure && reservation_failed())
+      if (std::exchange(must_take_disks_, false) ||
+          (row.guard == Guard::partner_proven_down && stop_cause_ == StopCause::failure && reservation_failed()))
         store_.give_up(index_);
       if (row.guard == Guard::was_stopped || row.guard == Guard::stop_wanted || row.guard == Guard::partner_proven_down)
         store_.keep(index_);
@@ -367,6 +370,7 @@ void PoolMachine::run_action(Instant now, const RunAction& run) {
   } else if (run.action == ResourceAction::stop) {
     out_.send(RunResource::stop(id, run.timeout, disk_care(run.action)));
   } else if (const auto proof = StorageProof::from_plan(config_.pools[index_]); proof && !bypasses_gate) {
+    must_take_disks_ &= sequence_.plan()[run.resource].role != ResourceRole::reservation;
     out_.send(proof->start(id, run.timeout, disk_care(run.action)));
   } else {
     waiting_starts_.push_back({run.resource, run.timeout, now});
@@ -375,6 +379,7 @@ void PoolMachine::run_action(Instant now, const RunAction& run) {
 
 void PoolMachine::release_start(std::size_t resource, const StorageProof& proof, bool late) {
   const auto start = std::ranges::find(waiting_starts_, resource, &WaitingStart::resource);
+  must_take_disks_ &= sequence_.plan()[resource].role != ResourceRole::reservation;
   out_.send(proof.start({index_, resource}, start->timeout,
                         late ? DiskCare::partner_may_serve : disk_care(ResourceAction::start)));
   waiting_starts_.erase(start);

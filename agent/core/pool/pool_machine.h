@@ -297,6 +297,9 @@ class PoolMachine {
   PoolFailures failures_;
   int failed_stops_ = 0;
   bool write_failed_ = false;
+  // The partner's reservation may still be on the disks. A pool that stops now is not kept, because only a new permit
+  // could remove that.
+  bool must_take_disks_ = false;
   bool takeover_refused_ = false;
   bool disk_refused_ = false;
 };
