@@ -213,6 +213,12 @@ class PairApply {
     }
     const auto done = node.change(ApplyStep::log_in_to_witness, delivery);
     if (done || delivery.needs_witness) return done;
+    if (!request_.replaces_server && !request_.restores) {
+      return std::unexpected(fmt::format("{}. To {} it, run: hapair witness {} {}", done.error(),
+                                         plans_[kOwnNode].has_state ? "replace" : "set up",
+                                         plans_[kOwnNode].has_state ? "replace" : "add",
+                                         witness_disk_at(devices.front()).value_or(WitnessDisk()).address));
+    }
     // A witness can be replaced only while both nodes run, so a lost one must not block a new server.
     const std::string afterwards = "give the pair a new disk with hapair witness replace";
     if (!options_.force)
