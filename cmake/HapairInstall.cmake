@@ -24,7 +24,8 @@ install(TARGETS hapair RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 hapair_install_text(hapair lib/systemd/system ${units})
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-device resource-agents/nfs-server
   resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS resource-agents/iscsi-target
-  resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd resource-agents/filesystem)
+  resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd resource-agents/filesystem
+  resource-agents/job)
 hapair_install_text(hapair ${CMAKE_INSTALL_SBINDIR} resource-agents/hapair-scan)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)

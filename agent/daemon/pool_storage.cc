@@ -181,8 +181,8 @@ ParameterList PoolStorage::corrections(ResourceId id, ResourceAction action) {
   const PoolConfig& pool = config_.pools[id.pool];
   const ResourceConfig& resource = pool.resources[id.resource];
   const std::vector<Usage> usages = usages_of(resource);
-  if (usages.empty()) return {};
-  return type_of(resource).corrections(resource, action, records_.devices(pool.name, usages.front()), config_.pools);
+  const auto recorded = usages.empty() ? std::set<std::string>() : records_.devices(pool.name, usages.front());
+  return type_of(resource).corrections(resource, action, recorded, config_.pools);
 }
 
 void PoolStorage::after_action(ResourceId id, ResourceAction action, const ActionResult& result) {

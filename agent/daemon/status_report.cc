@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 #include "agent/base/os/printable.h"
@@ -13,6 +14,8 @@
 #include "agent/config/uncovered.h"
 #include "agent/core/model/hold_cause.h"
 #include "agent/daemon/partner_problem.h"
+#include "agent/types/job/job_record.h"
+#include "agent/types/job/job_type.h"
 #include "ccm/config/early_boot_note.h"
 #include "ccm/version/version.h"
 #include "ccm/wire/mailbox_disk.h"
@@ -113,6 +116,18 @@ void describe_network(const ccm::NetworkSelfLayout& network, const ccm::NetworkC
   if (const std::string_view node = ccm::name_in(network.foreign_node); !node.empty()) {
     out.set_foreign(fmt::format("node {} of pair {}", node, ccm::name_in(network.foreign_pair)));
   }
+}
+
+control::v1::JobStatus describe_job(const PoolConfig& pool, const ResourceConfig& resource, bool started) {
+  control::v1::JobStatus status;
+  status.set_timer(resource.parameter("timer"));
+  const std::string instance = job::instance_of(pool.name.text(), resource.name);
+  if (const auto record = started ? job::current_record(instance) : std::nullopt) {
+    std::error_code ignored;
+    status.set_last_success_wall_us(record->succeeded_s * 1'000'000);
+    status.set_running(std::filesystem::is_symlink(job::JobFiles(instance).running, ignored));
+  }
+  return status;
 }
 
 }  // namespace
@@ -288,6 +303,8 @@ void describe_pools(const Engine& engine, const std::vector<PoolConfig>& pools, 
       resource.set_connections(static_cast<std::uint32_t>(connections.count(config.resources[r])));
       const bool succeeded = status.last.outcome == ActionOutcome::succeeded;
       *(succeeded ? resource.mutable_warning() : resource.mutable_last_output()) = status.last.output;
+      if (config.resources[r].type == kJobType)
+        *resource.mutable_job() = describe_job(config, config.resources[r], status.state == ResourceState::running);
     }
   }
 }

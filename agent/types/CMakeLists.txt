@@ -4,7 +4,7 @@ hapair_library(hapair_agent_types UNITY
   SOURCES access_change.cc needs.cc pool_usages.cc rehearsal.cc resource_type.cc served_storage.cc type_name.cc
           block/block_rehearsal.cc lvm/lvm_rehearsal.cc lvm/lvm_settings.cc
           address/address_type.cc drbd/drbd_config.cc files/file_server.cc filesystem/filesystem_type.cc iscsi/iscsi_type.cc
-          lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
+          job/job_type.cc lvm/lvm_type.cc nfs/nfs_type.cc nvme/nvme_type.cc nvme/nvmet_check.cc other/other_type.cc
           reservation/reservation_type.cc smb/smb_type.cc storage_sources.cc zfs/zfs_type.cc
   PUBLIC_LINKS fmt::fmt hapair_agent_block hapair_agent_core hapair_agent_files hapair_agent_os hapair_agent_storage hapair_ccm_config)
 
@@ -14,7 +14,7 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
   SOURCES setup/growth.cc setup/new_storage.cc setup/plan_text.cc setup/preparation.cc setup/recipe.cc setup/share_list.cc
           setup/type_setup.cc block/export_preparation.cc filesystem/filesystem_growth.cc lvm/lvm_growth.cc
           address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
-          filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
+          filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc job/job_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
           setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc smb/nested_shares.cc
           outside/config_lines.cc outside/crypttab_scan.cc outside/mount_scan.cc outside/nfs_scan.cc outside/node_scan.cc
@@ -31,6 +31,7 @@ hapair_library(hapair_agent_files UNITY
           nfs/nested_exports.cc nfs/unchecked_folders.cc
           smb/included_shares.cc smb/samba_config.cc smb/samba_rules.cc smb/share_folders.cc smb/smb_include.cc smb/smb_settings.cc
           smb/include_rules.cc smb/samba_access.cc smb/samba_sections.cc files/dataset_sync.cc
+          job/job_record.cc job/job_timer.cc
   LINKS fmt::fmt hapair_agent_mounts hapair_ccm_config resolv Threads::Threads
   PUBLIC_LINKS hapair_agent_os hapair_ccm_base)
 pkg_check_modules(MOUNT REQUIRED IMPORTED_TARGET mount)
@@ -42,7 +43,7 @@ hapair_library(hapair_agent_file_actions UNITY
           filesystem/loop_images.cc filesystem/mount_checks.cc filesystem/mount_tree.cc filesystem/other_namespaces.cc
           nfs/client_records.cc nfs/grace_period.cc nfs/live_exports.cc nfs/lock_holders.cc nfs/nfs_server.cc
           smb/live_shares.cc smb/pool_accounts.cc smb/smb_server.cc smb/smb_users.cc
-          zfs/dataset_copies.cc zfs/pool_holders.cc
+          job/job_agent.cc zfs/dataset_copies.cc zfs/pool_holders.cc
   LINKS PkgConfig::MOUNT PkgConfig::SQLITE fmt::fmt
   PUBLIC_LINKS hapair_agent_files hapair_agent_mounts hapair_agent_superblock)
 hapair_program(hapair-files IN agent/files SOURCES files/program/main.cc LINKS hapair_agent_file_actions)

@@ -13,7 +13,7 @@ constexpr std::array<std::string_view, 13> kNeedKinds{"program", "module",  "sys
                                                       "port",    "account", "same-disk", "disk", "redundant-disk",
                                                       "lvm",     "zfs",     "md"};
 
-bool follows(const PoolConfig& pool, const ResourceConfig& resource, bool (*matches)(const ResourceConfig&)) {
+bool follows(const PoolConfig& pool, const ResourceConfig& resource, const auto& matches) {
   std::set<std::size_t> seen;
   for (std::vector<std::size_t> open = resource.after; !open.empty();) {
     const std::size_t index = open.back();
@@ -29,6 +29,10 @@ bool follows(const PoolConfig& pool, const ResourceConfig& resource, bool (*matc
 
 bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource) {
   return !follows(pool, resource, [](const ResourceConfig& each) { return namesake_of(each).traits.creates_storage; });
+}
+
+bool starts_after(const PoolConfig& pool, const ResourceConfig& resource, const ResourceConfig& other) {
+  return follows(pool, resource, [&other](const ResourceConfig& each) { return each.name == other.name; });
 }
 
 bool follows_unknown_work(const PoolConfig& pool, const ResourceConfig& resource) {

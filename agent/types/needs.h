@@ -42,6 +42,7 @@ struct Need {
 std::vector<Need> needs_of(const PoolConfig& pool);
 // False if an earlier resource may create its storage.
 bool starts_from_disks(const PoolConfig& pool, const ResourceConfig& resource);
+bool starts_after(const PoolConfig& pool, const ResourceConfig& resource, const ResourceConfig& other);
 // True if it starts after a unit or an unknown agent, which may set up anything for it.
 bool follows_unknown_work(const PoolConfig& pool, const ResourceConfig& resource);
 

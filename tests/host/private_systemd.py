@@ -20,7 +20,7 @@ mount -t tmpfs -o mode=755 tmpfs /run
 mount -t tmpfs -o mode=755 tmpfs /var/lib
 cp -a /etc /run/etc && mount --bind /run/etc /etc
 umount -R /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup
-exec env -i container=hapair-test "PATH=$PATH" "SYSTEMD_UNIT_PATH=$1/units:/run/systemd/system" \
+exec env -i container=hapair-test "PATH=$PATH" "SYSTEMD_UNIT_PATH=$1/units:/run/systemd/system$2" \
   SYSTEMD_PROC_CMDLINE=systemd.unified_cgroup_hierarchy=1 /lib/systemd/systemd --system --unit=test.target \
   --log-target=console --show-status=no
 """
@@ -48,6 +48,8 @@ def hierarchies():
 
 
 class PrivateSystemd:
+    reads_etc = False  # whether it also loads the units in its copy of /etc
+
     def __init__(self):
         self.folder = tempfile.mkdtemp(prefix="hapair-systemd-")
         os.chmod(self.folder, 0o755)
@@ -75,7 +77,8 @@ class PrivateSystemd:
                     procs.write("0")
         self.boot = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "unshare", "--cgroup", "--mount", "--pid", "--net", "--uts", "--ipc",
-             "--fork", "--kill-child", "--mount-proc", "bash", "-euc", BOOT, "boot", self.folder],
+             "--fork", "--kill-child", "--mount-proc", "bash", "-euc", BOOT, "boot", self.folder,
+             ":/etc/systemd/system" if self.reads_etc else ""],
             stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log, preexec_fn=enter)
         until = time.monotonic() + PATIENCE_S
         while time.monotonic() < until and self.boot.poll() is None:

@@ -14,6 +14,7 @@ int main(int argc, char** argv) {
   add_acting(line);
   add_pool(line);
   add_share(line);
+  add_job(line);
   add_pair(line);
   add_resource(line);
   add_standby(line);
@@ -47,8 +48,9 @@ int main(int argc, char** argv) {
   line.set_heading("Move and hold pools",
                    {"takeover", "giveback", "maintenance", "disable", "enable", "pool", "resource", "standby", "pair"});
   line.set_heading("Test and recover", {"confirm-down", "reset-state", "fence", "watchdog", "report", "drill"});
-  line.set_heading("Set up and change", {"mailbox", "drbd", "check", "init", "apply", "share", "dashboard", "witness",
-                                         "join", "backup", "restore", "prepare", "reload", "restart", "key"});
+  line.set_heading("Set up and change",
+                   {"mailbox", "drbd", "check", "init", "apply", "share", "job", "dashboard", "witness", "join",
+                    "backup", "restore", "prepare", "reload", "restart", "key"});
   line.set_heading("Other commands", {"fsm", "phase", "cluster", "version", "help"});
   add_hidden(line);
   return line.run(argc, argv);

@@ -62,6 +62,15 @@ std::string attention_text(const RepeatedPtrField<control::v1::HealthFinding>& f
   return findings_text(shown, style) + holds_text(holds, style);
 }
 
+std::string job_text(const control::v1::ResourceStatus& resource) {
+  const control::v1::JobStatus& job = resource.job();
+  if (resource.state() != "running") return job.timer() + " waits for the pool";
+  const std::string time = wall_text(job.last_success_wall_us(), true);
+  return job.timer() + (job.running() ? " is running, and" : "") +
+         (job.last_success_wall_us() == 0 ? " has not succeeded yet"
+                                          : " last succeeded at " + time.substr(0, time.rfind('.')) + " UTC");
+}
+
 }  // namespace
 
 std::string table_text(const std::vector<TableRow>& rows, const Style& style) {
@@ -119,6 +128,10 @@ std::string pool_details_text(const control::v1::PoolDetails& details, const Sty
   for (const auto& each : details.resources())
     rows.push_back(
         {each.name(), each.type(), each.state(), std::to_string(each.restarts()), or_dash(each.last_reason())});
+  std::vector<std::string> jobs;
+  for (const auto& each : details.resources()) {
+    if (each.has_job()) jobs.push_back(job_text(each));
+  }
   constexpr std::size_t kIndent = 11;
   const std::string clients = !pool.has_clients()   ? "unknown"
                               : pool.clients() == 0 ? "none"
@@ -130,6 +143,7 @@ std::string pool_details_text(const control::v1::PoolDetails& details, const Sty
          (pool.has_free_bytes() ? fmt::format("\nSpace:     {} free of {}", bytes_text(pool.free_bytes()),
                                               bytes_text(pool.used_bytes() + pool.free_bytes()))
                                 : "") +
+         (jobs.empty() ? "" : "\nJobs:      " + joined(jobs, "\n" + std::string(kIndent, ' '))) +
          "\nClients:   " + wrapped(clients, kIndent, style.width) + "\n" + (attention.empty() ? "" : "\n" + attention);
 }
 

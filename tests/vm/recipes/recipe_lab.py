@@ -13,7 +13,7 @@ from vm.labs.machine import Machine
 PACKAGES = ("kmod iproute2 procps psmisc busybox libibverbs1 librdmacm1 "
             "lvm2 e2fsprogs xfsprogs nfs-kernel-server open-iscsi nvme-cli drbd-utils sg3-utils").split()
 MODULES = ("nfsd nfsv3 nfsv4 xfs crc32c_generic ipvlan veth tcp_diag nvmet_tcp nvme_tcp iscsi_tcp sd_mod dm_mod drbd "
-           "iscsi_target_mod target_core_iblock target_core_file configfs").split()
+           "iscsi_target_mod target_core_iblock target_core_file configfs dm_snapshot").split()
 DISKS = {"array": "400M", "replica": "16M", "volume": "16M", "lun": "16M", "namespace": "16M", "faulty": "320M"}
 AGENT_FOLDER = "/usr/lib/ocf/resource.d/hapair"
 # The programs that the agents run, with their folders in a build.

@@ -9,6 +9,7 @@ from vm.labs.stack_pair import Pool, read_config
 from vm.recipes.filesystem_errors import check_file_system_errors
 from vm.recipes.recipe_grace import check_grace_times
 from vm.recipes.recipe_grants import check_client_records, check_reservations
+from vm.recipes.recipe_jobs import check_killed_backup
 from vm.recipes.recipe_lab import AGENT_FOLDER, CLIENT_ADDRESS, IN_CLIENT, start_machine
 from vm.recipes.recipe_pool import NOT_RUNNING, RUNNING, RecipePool
 
@@ -145,6 +146,7 @@ class Nfs(Recipe):
     def check_grants(self):
         check_grace_times(self.machine, self.resources, self.pool)
         check_client_records(self.machine, self.resources, self.pool)
+        check_killed_backup(self.machine, self.resources)
 
 
 class Block(Recipe):

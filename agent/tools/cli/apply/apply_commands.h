@@ -18,6 +18,7 @@ Exit apply_request(const Common& common, const PairContact& pair, const std::exp
 void add_apply(CommandLine& line);
 void add_join(CommandLine& line);
 void add_share(CommandLine& line);
+void add_job(CommandLine& line);
 void add_dashboard(CommandLine& line);
 void add_witness(CommandLine& line);
 void add_backup(CommandLine& line);

@@ -1,4 +1,4 @@
-// hapair-files: the actions of the resource agents filesystem, nfs-server and smb-server. It reads the resource's
+// hapair-files: the actions of the resource agents filesystem, job, nfs-server and smb-server. It reads the resource's
 // parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
 #include <sys/mman.h>
 #include <unistd.h>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "agent/types/filesystem/mount_action.h"
+#include "agent/types/job/job_agent.h"
 #include "agent/types/nfs/nfs_server.h"
 #include "agent/types/smb/smb_server.h"
 #include "agent/types/smb/smb_users.h"
@@ -29,10 +30,11 @@ std::string parameter(std::string_view name) { return variable("OCF_RESKEY_" + s
 
 OcfResult act(const std::string& agent, const std::string& action) {
   if (agent == "filesystem") return run_mount_action(action, parameter);
+  if (agent == "job") return job::run_job_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   if (agent == "nfs-server") return run_nfs_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   if (agent == "smb-server") return run_smb_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   return {OcfCode::unimplemented,
-          "usage: hapair-files filesystem|nfs-server|smb-server ACTION; these resource agents run this program"};
+          "usage: hapair-files filesystem|job|nfs-server|smb-server ACTION; these resource agents run this program"};
 }
 
 std::string read_password(const char* prompt) {
@@ -79,6 +81,11 @@ int run(const std::vector<std::string>& words) {
   if (words.size() == 3 && words[0] == "remove-user") {
     const auto removed = remove_pool_user(words[1], words[2]);
     return removed ? 0 : refuse(removed.error());
+  }
+  if (words.size() == 3 && words[0] == "begin-job") return job::begin_run(words[1], words[2]) ? 0 : 1;
+  if (words.size() == 2 && words[0] == "end-job") {
+    job::end_run(words[1], {variable("SERVICE_RESULT"), variable("EXIT_CODE"), variable("EXIT_STATUS")});
+    return 0;
   }
   if (!words.empty() && words[0] == "detach-datasets") {  // for the ZFS agent
     detach_dataset_copies(std::cin, {words.begin() + 1, words.end()});

@@ -9,3 +9,4 @@ hapair_test(test_agent_types
 
 hapair_test(test_zfs_cache SOURCES outside/zfs_cache_test.cc LINKS hapair_agent_type_setup)
 target_compile_definitions(test_zfs_cache PRIVATE HAPAIR_ZFS_CACHES="${CMAKE_CURRENT_SOURCE_DIR}/outside")
+hapair_test(test_jobs SOURCES job/job_test.cc LINKS hapair_agent_files)
