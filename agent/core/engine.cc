@@ -56,6 +56,7 @@ void Engine::route(Instant now, const Event& event) {
             state_.strain = e.strain;
             state_.out.log(now, 0, msg::LocalHealth{state_.strain});
           },
+          [&](const StallEnded& e) { state_.partner.on_own_stall(now, e.length); },
           [&](const FenceProgress& e) { state_.out.log(now, state_.partner.decision(), msg::FenceDeviceStep{e.text}); },
           [&](const FenceDone& e) { fencing_.on_result(now, e.report); },
           [&](const PowerQueried& e) { fencing_.on_power_state(now, e); },

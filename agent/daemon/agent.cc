@@ -513,6 +513,7 @@ void Agent::sample_load() {
   heartbeat::LocalSample sample = sample_local_state(*clock_);
   sample.latest = link_.take_latest();
   if (replication_.holds_writes()) sample.io_waits.reset();  // such waits say nothing about this node's health
+  if (sample.latest >= StallEnded::kShortest) step(StallEnded{sample.latest});
   const auto strain = load_.take(sample);
   update_service_timeout(load_.strain().factor > 1);
   if (strain) {

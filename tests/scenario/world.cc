@@ -351,6 +351,7 @@ void World::agent_left(NodeIndex index) {
 
 void World::pause(NodeIndex index) {
   if (!nodes_[index].powered) return;
+  note_stall(index);
   nodes_[index].paused = true;
   apply_rails();
   fault();
@@ -361,7 +362,21 @@ void World::resume(NodeIndex index) {
   nodes_[index].paused = false;
   nodes_[index].resumed_at = now_;
   apply_rails();
+  report_stall(index);
   release_deferred(index);
+}
+
+void World::note_stall(NodeIndex index) {
+  Node& node = nodes_[index];
+  if (!node.paused && !node.agent_hung) node.stalled_at = now_;
+}
+
+// hapaird notices its own delay before it reads what has happened meanwhile.
+void World::report_stall(NodeIndex index) {
+  const Node& node = nodes_[index];
+  const Duration length = now_ - node.stalled_at;
+  if (node.agent && !node.paused && !node.agent_hung && length >= agent::StallEnded::kShortest)
+    step(index, agent::StallEnded{length});
 }
 
 void World::kill_agent(NodeIndex index) {
@@ -477,6 +492,7 @@ void World::ask_to_stop(NodeIndex index, bool may_restart) {
 
 void World::hang_agent(NodeIndex index) {
   if (!nodes_[index].agent) return;
+  note_stall(index);
   nodes_[index].agent_hung = true;
   fault();
 }
@@ -484,6 +500,7 @@ void World::hang_agent(NodeIndex index) {
 void World::wake_agent(NodeIndex index) {
   if (!nodes_[index].agent_hung) return;
   nodes_[index].agent_hung = false;
+  report_stall(index);
   release_deferred(index);
   schedule(Duration{}, Scope::agent, index, [this, index] { drain(index); });
 }

@@ -509,6 +509,7 @@ class World {
     bool powered = false;
     bool paused = false;
     Instant resumed_at;
+    Instant stalled_at;
     bool agent_hung = false;
     bool wrong_key = false;
     bool host_up = false;     // its kernel answers
@@ -575,6 +576,8 @@ class World {
   Scheduled dequeue();
   void run_next();
   void release_deferred(NodeIndex node);
+  void note_stall(NodeIndex index);
+  void report_stall(NodeIndex index);
   void check();
   Duration vary(Duration nominal);
   void end_agent(NodeIndex node);

@@ -248,6 +248,7 @@ void FenceDriver::add_wakeups(Wakeup& wakeup, Instant last_step) const {
   wakeup.at(power_.next_wakeup());
   wakeup.if_ahead(partner_.silence().recovered_at());
   wakeup.if_ahead(partner_.incoming_power_off().until());
+  wakeup.if_ahead(partner_.incoming_power_off().status_counts_at());
   wakeup.if_ahead(partner_.outgoing_power_off().until());
   for (PoolIndex i = 0; i < view_.pools.size(); ++i) {
     if (view_.rules.awaits_proof(i)) wakeup.if_ahead(view_.rules.fence_at(last_step, i));

@@ -147,6 +147,11 @@ struct PartnerAssessed {
 struct LocalStrained {
   heartbeat::Strain strain;
 };
+// hapaird, or the whole node, has not run for that long.
+struct StallEnded {
+  static constexpr Duration kShortest = std::chrono::seconds(1);
+  Duration length{};
+};
 struct PartnerBlock {  // from an authenticated page or notice (partner_blocks.h)
   ccm::AgentBlockLayout block;
   BootId boot_id{};       // from that page or heartbeat
@@ -381,8 +386,8 @@ struct ShutdownAsked {
 };
 struct Tick {};
 using Event =
-    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, PartnerBlock, PartnerHeard, Durable, NotDurable,
-                 FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
+    std::variant<Started, PartnerAssessed, PartnerSeen, LocalStrained, StallEnded, PartnerBlock, PartnerHeard, Durable,
+                 NotDurable, FenceProgress, FenceDone, PowerQueried, FenceDeviceBack, FenceTurnMeasured, ActionDone,
                  OperatorCommand, VetoDone, LeasePreconditions, QuorumSeen, BallotDone, Poisoned, PoisonOver,
                  ClusterReported, StateDiskSuspect, OwnPhase, ClientNetworkSeen, ResourceSuspect, ChangePools,
                  FaultsSeen, StorageChecked, SignGiven, SignsRead, MailboxSeen, CopySeen, CopyOutdated,

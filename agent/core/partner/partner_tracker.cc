@@ -60,12 +60,12 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
     proof_.drop();
   decision_ = out_.new_decision();
   note_going_down(before);
+  if (before == Verdict::unknown && acknowledged_at) note_missed_split(now, *acknowledged_at);
   const bool was_silent = silence_.lasts();
   silence_.on_verdict(assessment_, sighting_ ? sighting_->boot_id : BootId(), deaf());
   if (silence_.lasts() && !was_silent) {
     const bool watched = before != Verdict::unknown && (view() || !deaf());
     contact_.on_silence(watched ? std::optional(silence_.since()) : std::nullopt, acknowledged_at);
-    note_own_absence(now, before != Verdict::unknown, acknowledged_at);
   }
   if ((verdict() == Verdict::unreachable || deaf()) && !went_down_ && !proof_.covers_copies()) {
     incoming_.on_split(silence_.last_heard(), contact_.get());
@@ -79,14 +79,20 @@ void PartnerTracker::open_decision(Instant now, Verdict before, std::optional<In
   out_.log(assessment_.since, decision_, msg::VerdictReached{verdict(), now - assessment_.since});
 }
 
-// Called when a silence begins. A node that was stalled does not know when the links failed. One whose hapaird was gone
-// does, and from then on its partner has kept its turns.
-void PartnerTracker::note_own_absence(Instant now, bool watched, std::optional<Instant> acknowledged_at) {
+// The partner's status has become unreadable while hapaird was gone. Once all links had failed, the partner kept its
+// turns.
+void PartnerTracker::note_missed_split(Instant now, Instant acknowledged_at) {
   const std::optional<Contact>& contact = contact_.get();
-  if (!contact || !acknowledged_at) return;
-  if (!watched) return incoming_.on_absence(*acknowledged_at, *contact);
-  if (now - *acknowledged_at >= std::min<Duration>(contact->partner.wait, config_.policy.silence))
-    incoming_.on_absence(now, *contact);
+  if (contact && !contact->ended_at && verdict() != Verdict::unknown && !responds())
+    incoming_.on_absence(is_silent(verdict()) ? acknowledged_at : now, *contact);
+}
+
+// What this node knows about its partner is as old as the stall, until a silence would have been noticed.
+void PartnerTracker::on_own_stall(Instant now, Duration length) {
+  const std::optional<Contact>& contact = contact_.get();
+  if (!contact || proven_down() || length < std::min<Duration>(contact->partner.wait, config_.policy.silence)) return;
+  incoming_.on_absence(now, *contact);
+  incoming_.distrust_status_until(now + config_.policy.silence);
 }
 
 void PartnerTracker::log_stall(Instant now, const std::optional<heartbeat::PhaseStall>& before) {

@@ -48,6 +48,7 @@ class PartnerTracker {
   void prove_down(DownProof proof, Instant began);
   // The partner may have taken pools from this node, so the proof and the contact no longer count.
   void on_overruled(Instant now);
+  void on_own_stall(Instant now, Duration length);
   void forget_status() { status_.forget(); }
   StoredProof& proof() { return proof_; }
   Silence& silence() { return silence_; }
@@ -131,7 +132,7 @@ class PartnerTracker {
  private:
   void log_hung_consumer(Instant now, const std::string& before);
   void follow_boot(const BootId& boot_id);
-  void note_own_absence(Instant now, bool watched, std::optional<Instant> acknowledged_at);
+  void note_missed_split(Instant now, Instant acknowledged_at);
   void note_going_down(heartbeat::Verdict before);
   void prove_by_boot(Instant now);
   void prove_by_shutdown(Instant now);

@@ -34,7 +34,7 @@ void IncomingPowerOff::on_status(Instant now, const BootId& boot, const PartnerV
   if (view.power_off_sent == true) {
     until_ = now + view.fence_timing.acting;
     sender_ = boot;
-  } else if (view.power_off_sent == false && boot == sender_) {
+  } else if (view.power_off_sent == false && boot == sender_ && now >= status_counts_at_) {
     until_.reset();
   }
 }

@@ -24,14 +24,17 @@ class IncomingPowerOff {
   // The partner keeps no turn when it fences a node that hangs, or whose hapaird is gone. This node was in such a state
   // until `last_chance`, and has not been able to ask since.
   void on_absence(Instant last_chance, const Contact& contact);
+  void distrust_status_until(Instant time) { status_counts_at_ = time; }
   // This node has fenced the partner in its own turn, when the partner's was over.
   void on_fenced() { split_since_.reset(); }
   // Called at every step while the partner responds.
   void on_status(Instant now, const BootId& boot, const PartnerView& view);
 
   [[nodiscard]] const std::optional<Instant>& until() const { return until_; }
+  [[nodiscard]] Instant status_counts_at() const { return status_counts_at_; }
 
  private:
+  Instant status_counts_at_;
   std::optional<Instant> split_since_;
   std::optional<Instant> until_;
   BootId sender_;  // a later boot does not know what this one has sent
