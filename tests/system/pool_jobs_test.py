@@ -23,9 +23,10 @@ DISTANT = "OnCalendar=2099-01-01\nPersistent=true"
 class JobPair(apply_test.Servers):
     """The file `task` says what a run does, and each run adds its node to the file `runs`."""
 
-    def install_units(self, timer, nodes=NUMBERS):
+    def install_units(self, timer, nodes=NUMBERS, service=""):
         folder = self.pair.folder
-        units = {"service": f"[Service]\nType=oneshot\nExecStart=sh -c 'hostname >>{folder}/runs; . {folder}/task'\n",
+        start = f"ExecStart=sh -c 'hostname >>{folder}/runs; . {folder}/task'"
+        units = {"service": f"[Service]\nType=oneshot\n{start}\n{service}\n",
                  "timer": f"[Timer]\nAccuracySec=1s\n{timer}\n[Install]\nWantedBy=test.target\n"}
         for node in nodes:
             for kind, text in units.items():
@@ -71,6 +72,9 @@ def test_both_nodes_need_the_units(test):
     test.install_units(DISTANT, ["alpha"])
     said = test.hapair("alpha", "job", "add", "pool-a", "backup.timer", status=None)
     expect(said.returncode != 0 and "systemd cannot load backup.timer" in said.stderr, said.stderr.strip())
+    test.install_units(DISTANT, service="RemainAfterExit=yes")
+    expect("only once" in test.hapair("alpha", "job", "add", "pool-a", "backup", status=None).stderr,
+           "a service that stays active is refused")
     expect("backup" not in test.text("alpha"), "nothing has changed")
 
 
@@ -131,11 +135,19 @@ def test_a_failed_run_is_a_warning(test):
     expect(test.job("beta")["restarts"] == 0, "the resource has not failed")
 
 
+def test_a_failed_cleanup_hides_no_failure(test):
+    test.install_units(DISTANT, ["beta"], "ExecStopPost=false\nRestart=on-failure\nRestartSec=1h")
+    test.pair.shell("beta", "systemctl start --no-block backup.service")
+    test.wait("the monitor warns", lambda: "last run has failed" in test.job("beta")["warning"])
+    expect(not test.job("beta")["job"]["running"], "status shows no run")
+
+
 def test_a_run_that_hangs_becomes_overdue(test):
     test.install_units("OnUnitInactiveSec=1s", ["alpha"])
     test.set_task("sleep 1000")
     test.move("alpha")
     test.wait_warning("beta", "overdue")
+    expect(test.unit("beta", "service") in ("inactive", "failed"), "the former owner makes no further attempt")
 
 
 def test_a_removed_job_is_ended_and_released(test):

@@ -64,7 +64,10 @@ class JobAgent {
     if (const std::string service = link_text(files_.running); !service.empty()) {
       end_service(service);
     } else if (was_started) {
-      std::ignore = TimedCalls(1s).run({"systemctl", "stop", "--no-block", "--", timer_});
+      // With Restart=, the service may be waiting for its next attempt.
+      std::vector<std::string> words{"systemctl", "stop", "--no-block", "--", timer_, link_text(files_.service)};
+      std::erase(words, "");
+      std::ignore = TimedCalls(1s).run(words);
     }
     return {};
   }
@@ -104,6 +107,7 @@ class JobAgent {
     const auto timer = ask_timer(calls, timer_);
     if (!timer) return no_answer_;
     if (!timer->loaded) return "systemd cannot load " + timer_ + "; install or repair it on both nodes";
+    notice_unrecorded_end(calls, timer->service);
     const auto record = current_record(instance_);
     if (!record) return files_.record + " cannot be read; free some space there, and restart this resource";
     const auto on_time_s = parse_number<std::int64_t>(value_in(files_.on_time));
@@ -126,6 +130,17 @@ class JobAgent {
         return "the job is overdue: it has been due twice without a success" + journal;
     }
     return record->failed ? "the job's last run has failed" + journal : "";
+  }
+
+  // systemd skips end_run() if an earlier ExecStopPost= fails. The pool's own record then says "unfinished".
+  void notice_unrecorded_end(const TimedCalls& calls, const std::string& service) const {
+    if (link_text(files_.running).empty()) return;
+    const auto state = calls.run({"systemctl", "show", "--value", "--property=SubState", "--", service});
+    const bool ended = state == "failed\n" || state == "dead\n" || state == "auto-restart\n";
+    auto record = current_record(instance_);
+    if (!ended || !record || ::unlink(files_.running.c_str()) != 0) return;
+    record->failed = true;
+    store_record(instance_, "", *record);
   }
 
   [[nodiscard]] std::string start_timer(const TimedCalls& calls, const TimerFacts& timer) const {
@@ -158,8 +173,10 @@ OcfResult run_job_action(const std::string& action, const files::Settings& setti
 
 bool begin_run(const std::string& instance, const std::string& service) {
   const JobFiles files(instance);
-  ::unlink(files.running.c_str());
-  if (::symlink(service.c_str(), files.running.c_str()) != 0) return false;
+  for (const std::string& link : {files.service, files.running}) {
+    ::unlink(link.c_str());
+    if (::symlink(service.c_str(), link.c_str()) != 0) return false;
+  }
   const std::string folder = link_text(files.permit);
   if (auto record = folder.empty() ? std::nullopt : current_record(instance)) {
     record->unfinished = true;

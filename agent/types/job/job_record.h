@@ -33,7 +33,8 @@ struct JobFiles {
   std::string permit;
   std::string stem = permit.substr(0, permit.rfind('.'));
   std::string record = stem + ".record";    // a copy, which can be read while the pool's disk hangs
-  std::string running = stem + ".running";  // during a run, a link whose text is the service's name
+  std::string service = stem + ".service";  // from the first run on, a link whose text is the service's name
+  std::string running = stem + ".running";  // the same, during a run
   std::string on_time = stem + ".on-time";  // the job is not overdue before this time
 };
 

@@ -58,8 +58,19 @@ void check_job_units(const std::string& name, Review& review) {
     return review.problem("timer", name + " starts " + timer->service + ", but a job's timer must start a service");
   if (calls.run({"systemctl", "show", "--value", "--property=LoadState", "--", timer->service}) != "loaded\n")
     return review.problem("timer", "systemd cannot load " + timer->service + remedy);
+  if (calls.run({"systemctl", "show", "--value", "--property=RemainAfterExit", "--", timer->service}) == "yes\n")
+    review.problem("timer", timer->service + " would run only once; remove its setting RemainAfterExit");
   if (const std::string& first = review.first_user("job " + timer->service, name); first != name)
     review.problem("timer", first + " also starts " + timer->service + "; give each job its own service");
+}
+
+// The agent does not wait for a slow systemd, and without the drop-in nothing would keep the job from running here.
+void plan_job_stop(const std::string& drop_in, Steps& steps) {
+  const std::vector<std::string> lines = parts_of(settings_in(drop_in), '\n');
+  const std::string name = lines.size() > 1 ? lines[1].substr(lines[1].rfind(' ') + 1) : "";
+  const auto timer = is_timer_name(name) ? job::ask_timer(job::TimedCalls(kSystemdPatience), name) : std::nullopt;
+  if (timer && timer->loaded && timer->active && job_drop_in_path(timer->service) == drop_in)
+    steps.push_back({"stop " + name, {"systemctl", "stop", "--", name}});
 }
 
 class JobSetup final : public TypeSetup {
@@ -102,7 +113,9 @@ class JobSetup final : public TypeSetup {
     }
     const std::size_t before = steps.size();
     for (const std::string& file : paths_matching(job_drop_in_path("*"))) {
-      if (!wanted.contains(settings_in(file))) steps.push_back({"remove " + file, {"rm", "--", file}});
+      if (wanted.contains(settings_in(file))) continue;
+      plan_job_stop(file, steps);
+      steps.push_back({"remove " + file, {"rm", "--", file}});
     }
     if (steps.size() > before) steps.push_back(unit_reload());
   }
