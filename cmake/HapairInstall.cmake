@@ -25,7 +25,7 @@ hapair_install_text(hapair lib/systemd/system ${units})
 hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-device resource-agents/nfs-server
   resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS resource-agents/iscsi-target
   resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd resource-agents/filesystem
-  resource-agents/job)
+  resource-agents/systemd-timer)
 hapair_install_text(hapair ${CMAKE_INSTALL_SBINDIR} resource-agents/hapair-scan)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)

@@ -168,7 +168,7 @@ OcfResult run_job_action(const std::string& action, const files::Settings& setti
   if (action == "stop") return agent.stop();
   if (action == "monitor") return agent.monitor();
   if (action == "validate-all") return {};
-  return {OcfCode::unimplemented, "usage: job start|stop|monitor|validate-all|meta-data"};
+  return {OcfCode::unimplemented, "usage: systemd-timer start|stop|monitor|validate-all|meta-data"};
 }
 
 bool begin_run(const std::string& instance, const std::string& service) {

@@ -1,4 +1,4 @@
-// The agent `job`, which lets a systemd timer run where its pool is served. A job never fails its pool: whatever is
+// The agent `systemd-timer`, which lets a timer run where its pool is served. A job never fails its pool: whatever is
 // wrong with it is a warning of the monitor.
 #pragma once
 

@@ -63,7 +63,7 @@ bool precedes_jobs(const ResourceConfig& resource) {
 
 // A job has no clients, and DRBD holds its writes like any others, so it fits the packet gate.
 Types job_types() {
-  static const Job kType({.name = "job", .creates_storage = false, .fits_gate = true});
+  static const Job kType({.name = "systemd-timer", .creates_storage = false, .fits_gate = true});
   return {&kType};
 }
 

@@ -7,7 +7,7 @@
 
 namespace hapair::agent {
 
-inline constexpr std::string_view kJobType = "ocf:hapair:job";
+inline constexpr std::string_view kJobType = "ocf:hapair:systemd-timer";
 
 // Whether a job may use it, and so must start after it: anything but a job, a server or an address.
 bool precedes_jobs(const ResourceConfig& resource);

@@ -11,7 +11,7 @@ def check_killed_backup(machine, resources):
         (cd '/mnt/the snapshot'; exec sleep 1000) >/dev/null 2>&1 &
         dmsetup suspend files-data
         ln -s backup.service /run/hapair-jobs/files.backup.running""")
-    job = {"name": "backup", "type": "ocf:hapair:job",
+    job = {"name": "backup", "type": "ocf:hapair:systemd-timer",
            "parameters": {"timer": "backup.timer", "groups": "files", "mounts": "/srv/files"}}
     resources.act("stop", [job])
     expect(not machine.holds("grep -q 1 /sys/block/dm-*/dm/suspended"), "the job's stop has resumed the volume")

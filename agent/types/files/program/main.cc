@@ -1,5 +1,5 @@
-// hapair-files: the actions of the resource agents filesystem, job, nfs-server and smb-server. It reads the resource's
-// parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
+// hapair-files: the actions of the resource agents filesystem, nfs-server, smb-server and systemd-timer. It reads the
+// resource's parameters from OCF_RESKEY_* in the environment, and exits with an OCF status.
 #include <sys/mman.h>
 #include <unistd.h>
 #include <cstdio>
@@ -30,11 +30,11 @@ std::string parameter(std::string_view name) { return variable("OCF_RESKEY_" + s
 
 OcfResult act(const std::string& agent, const std::string& action) {
   if (agent == "filesystem") return run_mount_action(action, parameter);
-  if (agent == "job") return job::run_job_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
+  if (agent == "systemd-timer") return job::run_job_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   if (agent == "nfs-server") return run_nfs_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   if (agent == "smb-server") return run_smb_action(action, parameter, variable("OCF_RESOURCE_INSTANCE"));
   return {OcfCode::unimplemented,
-          "usage: hapair-files filesystem|job|nfs-server|smb-server ACTION; these resource agents run this program"};
+          "usage: hapair-files filesystem|nfs-server|smb-server|systemd-timer ACTION; these agents run this program"};
 }
 
 std::string read_password(const char* prompt) {
