@@ -91,6 +91,8 @@ void PartnerTracker::note_missed_split(Instant now, Instant acknowledged_at) {
 void PartnerTracker::on_own_stall(Instant now, Duration length) {
   const std::optional<Contact>& contact = contact_.get();
   if (!contact || proven_down() || length < std::min<Duration>(contact->partner.wait, config_.policy.silence)) return;
+  // Only one stall counts in each silence, so that an overloaded node still fences.
+  if (silence_.lasts() && incoming_.status_counts_at() > silence_.since()) return;
   incoming_.on_absence(now, *contact);
   incoming_.distrust_status_until(now + config_.policy.silence);
 }

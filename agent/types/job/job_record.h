@@ -12,8 +12,8 @@ namespace hapair::job {
 struct JobRecord {
   std::int64_t created_s = 0;
   std::int64_t succeeded_s = 0;  // zero: never
-  bool unfinished = false;       // the newest run has not ended by itself
-  bool failed = false;           // the newest run that has ended by itself
+  bool unfinished = false;       // the last run is in progress, or was interrupted
+  bool failed = false;           // the last completed run has failed
 
   bool operator==(const JobRecord&) const = default;
 };
