@@ -26,7 +26,8 @@ hapair_install_text(hapair lib/ocf/resource.d/hapair resource-agents/block-devic
   resource-agents/smb-server resource-agents/LVM-activate resource-agents/ZFS resource-agents/iscsi-target
   resource-agents/nvme-target resource-agents/nvme-port resource-agents/drbd resource-agents/filesystem
   resource-agents/systemd-timer)
-hapair_install_text(hapair ${CMAKE_INSTALL_SBINDIR} resource-agents/hapair-scan)
+hapair_install_text(hapair ${CMAKE_INSTALL_SBINDIR} resource-agents/hapair-scan deploy/jobs/hapair-restic
+  deploy/jobs/hapair-sanoid deploy/jobs/hapair-syncoid)
 install(PROGRAMS deploy/hapair-link DESTINATION lib/hapair COMPONENT source-only)
 install(FILES deploy/sysusers/hapair.conf DESTINATION lib/sysusers.d)
 hapair_install_text(hapair lib/udev/rules.d deploy/udev/90-hapair.rules)

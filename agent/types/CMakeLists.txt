@@ -14,7 +14,8 @@ hapair_library(hapair_agent_type_setup FRONT_END UNITY
   SOURCES setup/growth.cc setup/new_storage.cc setup/plan_text.cc setup/preparation.cc setup/recipe.cc setup/share_list.cc
           setup/type_setup.cc block/export_preparation.cc filesystem/filesystem_growth.cc lvm/lvm_growth.cc
           address/address_setup.cc block/block_setup.cc drbd/drbd_setup.cc files/file_server_setup.cc
-          filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc job/job_setup.cc lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
+          filesystem/filesystem_setup.cc iscsi/iscsi_setup.cc job/job_recipe.cc job/job_setup.cc
+          lvm/lvm_setup.cc nfs/nfs_setup.cc nvme/nvme_setup.cc
           other/other_setup.cc reservation/reservation_setup.cc smb/smb_setup.cc zfs/zfs_setup.cc
           setup/client_guide.cc iscsi/iscsi_clients.cc nfs/nfs_clients.cc smb/smb_clients.cc smb/nested_shares.cc
           outside/config_lines.cc outside/crypttab_scan.cc outside/mount_scan.cc outside/nfs_scan.cc outside/node_scan.cc

@@ -7,7 +7,8 @@ hapair_library(hapair_agent_cli FRONT_END UNITY HEADERS protobuf json
           apply/node_growth.cc apply/backup_collection.cc apply/node_restore.cc apply/restore_command.cc apply/shared_disks.cc
           apply/disk_evidence.cc apply/shared_mailboxes.cc mailbox/mailbox_mark.cc setup/lasting_names.cc
           apply/dashboard_commands.cc apply/dashboard_edit.cc commands/availability_command.cc
-          apply/job_commands.cc apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
+          apply/backup_job_commands.cc apply/job_commands.cc apply/job_entries.cc
+          apply/share_commands.cc apply/share_edit.cc commands/pair_commands.cc
           commands/clients_command.cc commands/commands.cc commands/decision_watch.cc commands/definitions_acting.cc
           commands/definitions_cluster.cc commands/definitions_looking.cc commands/definitions_others.cc
           commands/drbd_commands.cc commands/drill_commands.cc commands/fence_accept_command.cc commands/fence_test_command.cc commands/watchdog_commands.cc commands/goals.cc commands/health_command.cc

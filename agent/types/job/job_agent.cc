@@ -189,7 +189,8 @@ bool begin_run(const std::string& instance, const std::string& service) {
 void end_run(const std::string& instance, const RunEnd& end) {
   const JobFiles files(instance);
   const std::string folder = link_text(files.permit);
-  const bool terminated = end.exit_code == "killed" && end.exit_status == "TERM" && end.service_result != "timeout";
+  const bool terminated = end.exit_code == "killed" && (end.exit_status == "TERM" || end.exit_status == "INT") &&
+                          end.service_result != "timeout";
   auto record = current_record(instance);
   if (record && !folder.empty() && !terminated && end.service_result != "exec-condition") {
     record->unfinished = false;

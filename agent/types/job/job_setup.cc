@@ -7,6 +7,7 @@
 #include "agent/base/os/folders.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
+#include "agent/types/job/job_recipe.h"
 #include "agent/types/job/job_record.h"
 #include "agent/types/job/job_timer.h"
 #include "agent/types/job/job_type.h"
@@ -24,17 +25,36 @@ bool is_timer_name(const std::string& name) {
   return letters_and(name, ":-_.\\@") && name.ends_with(".timer") && !name.ends_with("@.timer");
 }
 
-std::string job_drop_in_path(const std::string& service) {
-  return fmt::format("/etc/systemd/system/{}.d/{}", service, job::kDropInName);
+std::string job_drop_in_path(const std::string& unit) {
+  return fmt::format("/etc/systemd/system/{}.d/{}", unit, job::kDropInName);
 }
 
 // The second line lets clean_up() recognize the file without systemd.
 std::string job_drop_in(const PoolConfig& pool, const ResourceConfig& job) {
   const std::string instance = job::instance_of(pool.name.text(), job.name);
+  std::string settings;
+  for (const std::string& line : recipe_settings(pool, job)) settings += line + "\n";
   return fmt::format(
       "{0}# For {1}\n[Unit]\nConditionPathIsSymbolicLink={2}\n[Service]\n"
-      "ExecCondition=+hapair-files begin-job {3} %n\nExecStopPost=-+hapair-files end-job {3}\n",
-      kWrittenByPrepare, job.parameter("timer"), job::JobFiles(instance).permit, instance);
+      "ExecCondition=+hapair-files begin-job {3} %n\nExecStopPost=-+hapair-files end-job {3}\n{4}",
+      kWrittenByPrepare, job.parameter("timer"), job::JobFiles(instance).permit, instance, settings);
+}
+
+bool is_schedule(const std::string& text) { return letters_and(text, " *,./:~_+-") && !text.starts_with('-'); }
+
+// Empty if the timer keeps its own schedule.
+std::string timer_drop_in(const ResourceConfig& job) {
+  const std::string schedule = job.parameter("schedule");
+  if (!is_schedule(schedule)) return {};
+  return fmt::format("{}# For {}\n[Timer]\nOnCalendar=\nOnCalendar={}\n", kWrittenByPrepare, job.parameter("timer"),
+                     schedule);
+}
+
+void check_schedule(const std::string& schedule, Review& review) {
+  if (schedule.empty()) return;
+  if (!is_schedule(schedule) ||
+      (review.on_node() && !job::TimedCalls(kSystemdPatience).run({"systemd-analyze", "calendar", "--", schedule})))
+    review.problem("schedule", not_allowed(schedule, "a value of systemd's OnCalendar, such as 02:30 or Sun 04:00"));
 }
 
 PreparationStep unit_reload() { return {"let systemd read the jobs' units", {"systemctl", "daemon-reload"}}; }
@@ -83,6 +103,8 @@ class JobSetup final : public TypeSetup {
     if (resource.monitor_interval == Duration::zero())
       review.problem("", "the monitor of a job starts its timer, so monitor_interval_ms cannot be 0");
     check_job_order(resource, review);
+    check_schedule(resource.parameter("schedule"), review);
+    check_recipe(resource, review);
     if (review.on_node()) check_job_units(timer, review);
   }
 
@@ -97,6 +119,8 @@ class JobSetup final : public TypeSetup {
         reloads |= plan_file(fmt::format("let {} run only with {}", timer->service, pool.name.view()),
                              job_drop_in_path(timer->service), job_drop_in(pool, job), steps) ||
                    job::has_drop_in(calls, timer->service) == false;
+        if (const std::string schedule = timer_drop_in(job); !schedule.empty())
+          reloads |= plan_file("set the schedule of " + name, job_drop_in_path(name), schedule, steps);
         // The drop-in would skip the service, but not the units that it wants.
         if (timer->enabled)
           steps.push_back({"stop and disable " + name, {"systemctl", "disable", "--now", "--", name}});
@@ -109,12 +133,13 @@ class JobSetup final : public TypeSetup {
     std::set<std::string> wanted;
     for (const PoolConfig& pool : pools) {
       for (const ResourceConfig& job : pool.resources | std::views::filter(is_job))
-        wanted.insert(job_drop_in(pool, job));
+        wanted.insert({job_drop_in(pool, job), timer_drop_in(job)});
     }
     const std::size_t before = steps.size();
     for (const std::string& file : paths_matching(job_drop_in_path("*"))) {
       if (wanted.contains(settings_in(file))) continue;
       plan_job_stop(file, steps);
+      plan_recipe_end(std::filesystem::path(file).parent_path().stem(), steps);
       steps.push_back({"remove " + file, {"rm", "--", file}});
     }
     if (steps.size() > before) steps.push_back(unit_reload());

@@ -18,6 +18,15 @@ posix locking = no
 fileid:algorithm = fsname
 )";
 
+// sanoid's names, such as autosnap_2026-05-01_12:00:00_hourly. Samba ignores what follows the time.
+constexpr const char* kPreviousVersions = R"(shadow:snapdir = .zfs/snapshot
+shadow:snapdirseverywhere = yes
+shadow:snapprefix = ^autosnap
+shadow:delimiter = _
+shadow:format = _%Y-%m-%d_%H:%M:%S
+shadow:sort = desc
+)";
+
 // The mount option sync flushes each change, and the flush at a close the rest. "sync always" would flush each write a
 // second time, so it is only for other mounts.
 // With an oplock or a lease, a client keeps writes in its memory, and Windows drops them when its handle ends.
@@ -32,6 +41,7 @@ std::string module_setting(const SmbServer& server, const std::string& given, bo
   std::vector<std::string> modules = split_trimmed(given, " ,\t");
   std::vector<std::string> own{"syncops"};
   if (windows_acls || std::ranges::count(modules, "acl_xattr") > 0) own.insert(own.begin(), "acl_xattr");
+  if (server.previous_versions) own.insert(own.begin(), "shadow_copy2");
   if (server.macs) own.insert(own.begin(), {"fruit", "streams_xattr"});
   if (server.persistent_handles) own.emplace_back("fileid");
   std::erase_if(modules, [&own](const std::string& name) { return std::ranges::count(own, name) > 0; });
@@ -71,6 +81,7 @@ std::string module_options(const SambaSection& section) {
 std::string required_settings(const SmbServer& server) {
   return durability_settings(server) + module_setting(server, "", true) +
          (server.persistent_handles ? kPersistentHandles : "durable handles = no\n") +
+         (server.previous_versions ? kPreviousVersions : "") +
          (server.macs ? "fruit:metadata = stream\nfruit:nfs_aces = no\n" : "");
 }
 

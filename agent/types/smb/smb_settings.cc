@@ -182,6 +182,7 @@ SmbServer parse_smb_server(const Settings& settings) {
   server.durable = durable != "false";
   server.macs = settings("macs") == "true";
   server.persistent_handles = settings("persistent_handles") == "true";
+  server.previous_versions = settings("previous_versions") == "true";
   server.mounts_flush = settings(kMountsFlush) == "true";
   const auto require = [&](const char* parameter, bool valid, const char* allowed) {
     if (!valid) server.problems.push_back({parameter, "found " + shown(settings(parameter)) + "; allowed: " + allowed});
@@ -199,6 +200,8 @@ SmbServer parse_smb_server(const Settings& settings) {
   require("id_range", is_id_range(server.id_range), "a range from 10000 upward, such as 1000000-1999999");
   require("durable", durable == "true" || durable == "false", "true or false");
   require("macs", server.macs || setting("macs", "false") == "false", "true or false");
+  require("previous_versions", server.previous_versions || setting("previous_versions", "false") == "false",
+          "true or false");
   require("persistent_handles",
           server.persistent_handles ? server.durable : setting("persistent_handles", "false") == "false",
           "false, or true while durable is on");

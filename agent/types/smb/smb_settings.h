@@ -32,6 +32,7 @@ struct SmbServer {
   bool durable = true;
   bool macs = false;
   bool persistent_handles = false;
+  bool previous_versions = false;
   bool mounts_flush = false;
   std::vector<ClientHost> clients;       // empty: anyone
   std::vector<SmbShare> shares;          // without those that have a problem

@@ -83,7 +83,7 @@ Types smb_types() {
   static const SmbServer kType({.name = "smb-server",
                                 .service = "smb",
                                 .software = {{Need::Kind::program, "smbd", "samba"}},
-                                .live_parameters = {"clients", "durable", "include", "shares"},
+                                .live_parameters = {"clients", "durable", "include", "previous_versions", "shares"},
                                 .access_parameter = "clients",
                                 .namespace_folder = "/run/hapair-smb/",
                                 .fits_gate = true});

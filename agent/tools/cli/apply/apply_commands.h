@@ -23,6 +23,8 @@ void add_dashboard(CommandLine& line);
 void add_witness(CommandLine& line);
 void add_backup(CommandLine& line);
 void add_restore(CommandLine& line);
+// Adds `sanoid` and `restic` to the group `hapair job`.
+void add_backup_jobs(CommandLine& line, arguments::Command group);
 // These add `grow`, and `add` and `remove`, to the group `hapair pool`.
 void add_pool_grow(CommandLine& line, arguments::Command group);
 void add_pool_edits(CommandLine& line, arguments::Command group);

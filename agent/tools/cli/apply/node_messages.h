@@ -46,6 +46,7 @@ enum class ApplyStep : std::uint8_t {
   copy_files,          // creates those of `secrets` that are missing
   log_in_to_witness,   // to those in `witnesses`
   log_out_of_witness,  // of those that the configuration no longer has
+  try_job,             // fails if the job `timer` of a pool cannot reach the place that it copies to
 };
 
 struct NodeIdentity {
@@ -88,12 +89,14 @@ struct Delivery {
   bool needs_witness = false;                       // a node that lacks its disk logs in again
   std::string volume;                               // see Growth
   std::uint64_t volume_bytes = 0;                   // likewise
+  std::string timer;
+  bool creates_repository = false;  // the job's, if it is missing
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Delivery, node, text, mode, key_fingerprint, key, secrets,
                                                 file_fingerprint, lock_wait_s, replaces_server, links_change,
                                                 restore_if_rejected, pool, disk_bytes, attributes, more_files, resumes,
                                                 mailbox, repair, restores, offered_files, witnesses, needs_witness,
-                                                volume, volume_bytes)
+                                                volume, volume_bytes, timer, creates_repository)
 
 enum class Activation : std::uint8_t { none, reload, restart, start };
 

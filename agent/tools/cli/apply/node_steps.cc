@@ -22,6 +22,7 @@
 #include "agent/tools/cli/apply/shared_mailboxes.h"
 #include "agent/tools/cli/mailbox/mailbox_disk.h"
 #include "agent/tools/cli/witness/witness_login.h"
+#include "agent/types/job/job_recipe.h"
 #include "agent/types/setup/type_setup.h"
 #include "ccm/base/join.h"
 #include "ccm/base/replace_file.h"
@@ -182,6 +183,16 @@ StepResult log_in_to_witnesses(const Delivery& delivery, const agent::AgentConfi
   return {};
 }
 
+StepResult try_job(const Delivery& delivery, const agent::AgentConfig& config) {
+  for (const agent::PoolConfig& pool : config.pools) {
+    for (const agent::ResourceConfig& job : pool.resources) {
+      if (pool.name.view() == delivery.pool && job.parameter("timer") == delivery.timer)
+        return try_destination(pool, job, delivery.creates_repository);
+    }
+  }
+  return std::unexpected("the configuration has no job " + delivery.timer);
+}
+
 StepResult change_node(const Common& common, ApplyStep step, const Delivery& delivery,
                        const agent::AgentConfig& config) {
   switch (step) {
@@ -202,6 +213,8 @@ StepResult change_node(const Common& common, ApplyStep step, const Delivery& del
       return log_out_of_former_witnesses(config.pair);
     case ApplyStep::log_in_to_witness:
       return log_in_to_witnesses(delivery, config);
+    case ApplyStep::try_job:
+      return try_job(delivery, config);
     case ApplyStep::hold:
     case ApplyStep::release:
       return set_takeover_hold(common, step == ApplyStep::hold);

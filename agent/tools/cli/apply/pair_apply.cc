@@ -107,7 +107,7 @@ class PairApply {
       delivery.replaces_server = request_.replaces_server;
       delivery.restores = request_.restores;
       delivery.repair = options_.repair;
-      delivery.needs_witness = request_.first_step != nullptr;
+      delivery.needs_witness = request_.needs_witness;
       for (const std::string& path :
            node == kOwnNode ? std::vector<std::string>() : password_files(*partner.config())) {
         if (::access(path.c_str(), R_OK) == 0) delivery.secrets[path];

@@ -43,6 +43,7 @@ struct ApplyRequest {
   std::string repeat_with = "repeat the command";
   std::string error_if_unchanged{};  // set if it is a mistake that both nodes have this file already
   bool only_removes = false;
+  bool needs_witness = false;                                      // see Delivery
   std::function<std::expected<void, std::string>()> first_step{};  // on another machine, once the plan is accepted
   std::optional<FileAttributes> partner_file{};  // for a partner that has no configuration; empty: as on this node
 };

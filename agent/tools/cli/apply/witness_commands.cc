@@ -107,6 +107,7 @@ Exit set_witness(const Common& common, const WitnessOptions& options, bool repla
       fmt::format("The witness {} offers a disk of 1 MiB to both nodes, over iSCSI with "
                   "CHAP. It gets the package targetcli-fb if it lacks that.",
                   options.host));
+  pair->request.needs_witness = true;
   pair->request.first_step = [&] { return WitnessHost(options.host, options.via).offer(pair->storage_key, *disk); };
   const Exit applied = apply_request(common, pair->contact, pair->request, options.apply);
   if (applied != Exit::ok || options.apply.dry_run) return applied;

@@ -278,7 +278,8 @@ ApplyOutcome apply_new_pair(const Common& common, const InitOptions& options, co
     if (!keys) return std::unexpected(keys.error());
     return WitnessHost(options.witness, options.witness_via).offer(keys->storage, disks.front());
   };
-  if (!options.witness.empty() && !disks.empty()) request.first_step = offer;
+  request.needs_witness = !options.witness.empty() && !disks.empty();
+  if (request.needs_witness) request.first_step = offer;
   return apply_to_pair(common, *pair, request, {.via = options.via});
 }
 
