@@ -17,6 +17,9 @@ class Survivor final : public Checker {
   void on_fence(World& world, NodeIndex asker) override {
     sent_.at(asker) = !world.forced(asker) && !world.taken_blindly();
     sent_at_.at(asker) = world.now();
+    if (sent_.at(asker) && world.reserved_disks().knows_preemption(asker) && world.sound(1 - asker) &&
+        !fence_was_requested(world, asker))
+      world.violation(fmt::format("{} fences the healthy node that has taken its disks", world.name(asker)));
     if (!clean_split_ || !sent_.at(asker)) return;
     const NodeIndex partner = 1 - asker;
     const bool only_partner = world.now() - carrier_at_.at(asker) >= kInformed &&

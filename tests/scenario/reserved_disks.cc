@@ -46,6 +46,7 @@ agent::SignGiven ReservedDisks::give_sign(NodeIndex node) {
     const bool preempted = reached(node) && refuses_writes(node, pool);
     result = std::max(result, preempted ? Result::preempted : given ? Result::given : Result::failed);
   }
+  refused_signs_.at(node) = result == Result::preempted ? refused_signs_.at(node) + 1 : 0;
   return {result};
 }
 

@@ -40,6 +40,8 @@ class ReservedDisks {
   [[nodiscard]] bool preempted(NodeIndex node) const {
     return (recorded_.at(node)[0] && refuses_writes(node, 0)) || (recorded_.at(node)[1] && refuses_writes(node, 1));
   }
+  // A node sends a sign only after the answer to its previous one, so it has then seen a refusal.
+  [[nodiscard]] bool knows_preemption(NodeIndex node) const { return preempted(node) && refused_signs_.at(node) > 1; }
   [[nodiscard]] bool holds_all(NodeIndex node) const {
     return (!reservable_[0] || holders_[0] == node) && (!reservable_[1] || holders_[1] == node);
   }
@@ -53,6 +55,7 @@ class ReservedDisks {
   }
 
  private:
+  std::array<int, 2> refused_signs_{};  // in a row
   static constexpr std::size_t kPools = 2;
 
   std::array<std::optional<NodeIndex>, kPools> holders_;
