@@ -3,14 +3,15 @@ or SBD. Its timings are the defaults, and no fence has a delay."""
 
 from xml.sax.saxutils import quoteattr
 
-from driver import LONG_S
+from driver import LONG_S, expect
 from vm.comparisons.drbd_outage import RIVAL_SETTINGS
 from vm.comparisons.pacemaker_cluster import form_cluster, load_cib
 from vm.labs.failure_lab import HOST_ADDRESS, PASSWORD
+from vm.labs.release import SUITE
 from vm.labs.site_lab import MAILBOX
 from vm.labs.stack_pair import read_config
 
-PACKAGES = ("e2fsprogs", "sbd", "iptables", "fence-agents")
+PACKAGES = ("e2fsprogs", "sbd", "iptables", "fence-agents", *["fence-agents-sbd"] * (SUITE != "bookworm"))
 MODULES = ("nf_tables", "nft_compat", "xt_multiport", "xt_tcpudp", "ipt_REJECT", "ip_tables", "iptable_filter")
 MONITORS = {"ocf:linbit:drbd": ('interval="29s" role="Promoted"', 'interval="31s" role="Unpromoted"'),
             "stonith": ('interval="1h"',)}
@@ -74,7 +75,7 @@ class ExpertPacemaker:
         if not self.has_sbd:
             return primitive("disks", "stonith::fence_scsi", {"provides": "unfencing"}, pcmk_host_list="alpha beta",
                              devices=f"{self.files.disk},{self.luns.disk}")
-        return primitive("disks", "stonith::external/sbd", pcmk_host_list="alpha beta") + "".join(
+        return primitive("disks", "stonith::fence_sbd", pcmk_host_list="alpha beta", devices=MAILBOX) + "".join(
             primitive(f"bmc-{server.node}", "stonith::fence_ipmilan", pcmk_host_list=server.node, ip=HOST_ADDRESS,
                       ipport=power.port, username="hapair", password=PASSWORD, lanplus=1, cipher=3)
             for server, power in self.lab.power.items())
@@ -117,6 +118,8 @@ class ExpertPacemaker:
 
     def choose_fence(self, victim, bmc_answers):
         """Pacemaker gets the faster device for each fault, so that it never waits for a dead BMC."""
+        running = victim.must("crm_resource --resource disks --locate", LONG_S)
+        expect("is running on" in running, f"Pacemaker has started the fence device: {running.strip()}")
         if self.has_sbd:
             device = f"bmc-{victim.node}" if bmc_answers else "disks"
             victim.must("cibadmin --modify --allow-create --scope configuration --xml-text '<fencing-topology>"
