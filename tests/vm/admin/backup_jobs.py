@@ -30,6 +30,9 @@ SUMS = "cd {} && sha256sum round-*"
 class BackupLab(SiteLab):
     more_packages = ("sanoid", "restic", "smbclient")
 
+    def add_files(self, root):
+        root.install_modules("dm_snapshot")
+
 
 def from_manual(text):
     """The lines of the block that contains `text`, with the lab's address."""
@@ -127,7 +130,8 @@ class BackupJobs:
 
     def copy_after_expiry(self):
         newest, backups = self.write_round(), self.backups()
-        self.owner.must(f"zfs list -H -t snapshot -o name pool-a | grep -v {newest} | xargs -n 1 zfs destroy -r", LONG_S)
+        self.owner.must(f"zfs list -H -t snapshot -o name pool-a | grep -v {newest} | xargs -n 1 zfs destroy -r",
+                        LONG_S)
         self.owner.must(f"systemctl start --no-block {SERVICES}", LONG_S)
         self.wait_for_jobs(backups)
 
