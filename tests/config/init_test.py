@@ -339,7 +339,7 @@ class AtATerminal(Start):
             "--pair", "lab", "--node", "alpha", "--partner", "beta", "--link", "10.11.0.1=10.11.0.2", "--fence", "none",
             "--mailbox", "/dev/disk/by-id/wwn-9")
         self.assertEqual(code, 0, screen)
-        self.assertIn("On a client:\n  mount -t nfs 192.0.2.10:/tank /mnt/pool-a\n  iscsiadm ", screen)
+        self.assertIn("On a client:\n  mount -t nfs -o X-mount.mkdir 192.0.2.10:/tank /mnt/pool-a\n  iscsiadm ", screen)
         self.assertIn("/tank is exported to 192.0.2.5 (read and write), 192.0.2.6 (read)", screen)
         self.assertIn("pool-b: iqn.2026-01.org.example:c may read and write", screen)
         self.assertIn('"0 /dev/vg/data serial=', self.read("hapair.json"))

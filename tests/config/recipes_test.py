@@ -69,9 +69,9 @@ class Init(WithAgents):
         servers = [self.resources(pool)["nfs"] for pool in range(3)]
         self.assertEqual([each["clients"] for each in servers], ["192.0.2.192/27", "fd00:0:0:10::/60", "localhost *"])
         self.assertEqual([each["netns"] for each in servers], [self.resources(i)["ip"]["netns"] for i in range(3)])
-        self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.200:/tank/a /mnt/Pool_0",
-                                           "mount -t nfs '[fd00:0:0:1f::5]:/other' /mnt/Pool_1",
-                                           r"mount -t nfs '192.0.2.9:/srv/it'\''s' /mnt/Pool_2"])
+        self.assertEqual(told["connect"], ["mount -t nfs -o X-mount.mkdir 192.0.2.200:/tank/a /mnt/Pool_0",
+                                           "mount -t nfs -o X-mount.mkdir '[fd00:0:0:1f::5]:/other' /mnt/Pool_1",
+                                           r"mount -t nfs -o X-mount.mkdir '192.0.2.9:/srv/it'\''s' /mnt/Pool_2"])
 
     def test_exports_shares_and_gateways_are_written_as_typed(self):
         told = self.init(
@@ -85,8 +85,9 @@ class Init(WithAgents):
         self.assertEqual([files[name].get("gateway") for name in ("ip", "ip2")], [None, "fd00::1"])
         self.assertEqual(list(office), ["zfs", "ip", "smb"])
         self.assertEqual(office["smb"]["shares"], ["Team Files(ro,user=a)", "b"])
-        self.assertEqual(told["connect"], ["mount -t nfs 192.0.2.10:/tank/a /mnt/Pool_0",
-                                           "mount -t cifs //192.0.2.11/b /mnt/Pool_1 -o username=USER,hard"])
+        self.assertEqual(told["connect"], ["mount -t nfs -o X-mount.mkdir 192.0.2.10:/tank/a /mnt/Pool_0",
+                                           "mount -t cifs //192.0.2.11/b /mnt/Pool_1 "
+                                           "-o X-mount.mkdir,username=USER,hard"])
 
     def test_check_refuses_a_second_server_and_a_line_break_in_a_list(self):
         self.init("zfs=tank,ip=192.0.2.10/24,service=nfs,clients=*")

@@ -53,7 +53,7 @@ std::string LeaseProblem::render(const Names& names) const {
     case LeaseCause::corosync_silent:
       return "Corosync does not answer: it is stopped, hung or forming a new ring";
     case LeaseCause::no_quorum:
-      return fmt::format("this node has no quorum (Corosync ring {})", detail);
+      return fmt::format("this node has no quorum in Corosync ring {}", detail);
   }
   return {};
 }

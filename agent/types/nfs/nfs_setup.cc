@@ -188,8 +188,8 @@ class NfsSetup final : public TypeSetup {
     if (resource.agent != "nfs-server") return {};
     const auto exports = files::parse_exports(resource.settings()).exports;
     const std::string path = exports.empty() ? resource.parameter("directory") : exports.front().path;
-    return {{fmt::format("mount -t nfs {} /mnt/{}", shell_quoted(in_brackets(addresses.front()) + ":" + path),
-                         pool.name.view())}};
+    return {{fmt::format("mount -t nfs -o X-mount.mkdir {} /mnt/{}",
+                         shell_quoted(in_brackets(addresses.front()) + ":" + path), pool.name.view())}};
   }
 
   ClientGuide client_guide(const ResourceConfig& resource, const ClientRequest& request) const override {

@@ -195,8 +195,8 @@ class SmbSetup final : public TypeSetup {
     if (resource.agent != "smb-server") return {};
     const files::SmbServer server = files::parse_smb_server(resource.settings());
     const std::string path = "//" + addresses.front() + "/" + share_for_clients(server).name;
-    return {{fmt::format("mount -t cifs {} /mnt/{} -o username=USER,hard{}", shell_quoted(path), pool.name.view(),
-                         server.persistent_handles ? ",persistenthandles" : "")}};
+    return {{fmt::format("mount -t cifs {} /mnt/{} -o X-mount.mkdir,username=USER,hard{}", shell_quoted(path),
+                         pool.name.view(), server.persistent_handles ? ",persistenthandles" : "")}};
   }
 
   ClientGuide client_guide(const ResourceConfig& resource, const ClientRequest& request) const override {

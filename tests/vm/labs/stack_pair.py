@@ -182,7 +182,7 @@ class StackPair:
         self.lab.on_servers(lambda server: server.must("id alice || useradd --uid 2001 alice; sync", LONG_S))
         owner = next(server for server in self.lab.servers if server.node == pool.home)
         owner.must(f"printf 'secret\\nsecret\\n' | hapair pool exec {pool.name} -- smbpasswd -s -a alice", LONG_S)
-        self.lab.client.must(f"mkdir /mnt/{pool.name} && PASSWD=secret {command.replace('USER', 'alice')}", LONG_S)
+        self.lab.client.must(f"PASSWD=secret {command.replace('USER', 'alice')}", LONG_S)
         self.writers[pool.name] = (pool, f"/mnt/{pool.name}/{pool.name}")
 
     def last_lines(self):
