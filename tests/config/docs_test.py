@@ -112,7 +112,7 @@ class Commands(unittest.TestCase):
 
     def test_the_page_has_each_subcommand(self):
         page = prose(ROOT / "docs/commands.md").replace("\\|", "|")
-        for group in ("cluster", "drbd", "drill", "fence", "mailbox", "pair", "pool", "resource", "share"):
+        for group in ("cluster", "drbd", "drill", "fence", "job", "mailbox", "pair", "pool", "resource", "share"):
             listed = set(re.findall(r"(?m)^  ([a-z][a-z-]+)", self.files.run(group, "--help").stdout)) - {"hapair"}
             documented = "|".join(re.findall(rf"`hapair {group} ([a-z|-]+)", page))
             self.assertEqual(set(documented.split("|")), listed, group)
@@ -125,7 +125,7 @@ class Commands(unittest.TestCase):
             with self.subTest(line=line):
                 words = line.split()[1:]
                 self.assertIn(words[0], self.commands)
-                grouped = words[0] in ("drbd", "drill", "fence", "mailbox", "maintenance", "pool")
+                grouped = words[0] in ("drbd", "drill", "fence", "job", "mailbox", "maintenance", "pool")
                 help_text = self.files.run(*words[:1 + grouped], "--help").stdout
                 for option in re.findall(r" (--[a-z-]+)", line.partition("#")[0]):
                     self.assertIn(option, help_text)

@@ -166,6 +166,10 @@ void check_recipe(const ResourceConfig& job, Review& review) {
                    fmt::format("{} is missing; run: apt install {}", recipe, recipe == "restic" ? recipe : "sanoid"));
 }
 
+bool could_show_snapshots(const ResourceConfig& resource) {
+  return resource.is("smb-server") && resource.parameter("previous_versions").empty();
+}
+
 Lines recipe_settings(const PoolConfig& pool, const ResourceConfig& job) {
   const std::string recipe = recipe_of(pool, job);
   if (recipe.empty()) return {};

@@ -48,8 +48,7 @@ Checked try_both_nodes(const Common& common, const PairContact& pair, const Back
 std::string edit_sanoid(const BackupJobOptions& options, JobEntries& jobs) {
   jobs.set(recipe_timer("sanoid", options.pool), {{"keep", options.keep}});
   for (std::size_t position = 0; position < jobs.pool().resources.size(); ++position) {
-    const agent::ResourceConfig& resource = jobs.pool().resources[position];
-    if (resource.is("smb-server") && resource.parameter("previous_versions").empty())
+    if (could_show_snapshots(jobs.pool().resources[position]))
       jobs.set_parameter(position, "previous_versions", "true");
   }
   if (options.copy_to.empty()) return {};
