@@ -18,13 +18,16 @@ JOBS = {"sanoid": (ON_ZFS, {"keep": "hourly=36,daily=30"}),
 
 
 class BackupJobs(recipes_test.WithAgents):
-    def check(self, recipe, pool=None, **changes):
-        usual_pool, parameters = JOBS[recipe]
-        self.init(pool or usual_pool)
+    def check(self, recipe, pools=(), edit=list, **changes):
+        """Each pool gets the job. `edit` may then change the first pool's resources."""
+        self.init(*pools or [JOBS[recipe][0]])
         config = json.loads(re.sub(r"(?m)^\s*//.*$", "", self.file.read_text()))
-        config["pools"][0]["resources"].append(
-            {"name": "job", "type": "ocf:hapair:systemd-timer",
-             "parameters": {"timer": f"hapair-{recipe}@Pool_0.timer", **parameters, **changes}})
+        for pool in config["pools"]:
+            for name in ["sanoid"] * (recipe == "syncoid") + [recipe]:
+                parameters = {"timer": f"hapair-{name}@{pool['name']}.timer", **JOBS[name][1]}
+                pool["resources"].append({"name": name, "type": "ocf:hapair:systemd-timer", "parameters": parameters})
+            parameters.update(changes)
+        edit(config["pools"][0]["resources"])
         self.file.write_text(json.dumps(config))
         return self.files.run("check", self.file)
 
@@ -39,8 +42,23 @@ class BackupJobs(recipes_test.WithAgents):
                 self.assertEqual([line for line in problems if not re.search("is missing|systemd", line)], [])
 
     def test_each_job_needs_its_kind_of_storage(self):
-        self.assert_refused(self.check("sanoid", ON_LVM), "needs a pool on ZFS")
-        self.assert_refused(self.check("restic", ON_ZFS), "no file system on a volume")
+        self.assert_refused(self.check("sanoid", [ON_LVM]), "needs a pool on ZFS")
+        self.assert_refused(self.check("restic", [ON_ZFS]), "no file system on a volume")
+
+    def test_restic_leaves_out_no_file_system(self):
+        def with_mount(**parameters):
+            return self.check("restic", edit=lambda resources: resources.insert(2, {
+                **resources[1], "name": "more", "parameters": {"directory": "/srv/a/more", **parameters}}))
+        self.assert_refused(with_mount(device="LABEL=more", fstype="xfs"), "would not save /srv/a/more")
+        self.assertNotIn("would not save", with_mount(device="/dev/vg0/more", fstype="xfs").stderr)
+        self.assertNotIn("would not save", with_mount(device="tmpfs", fstype="tmpfs").stderr)
+
+    def test_two_pools_cannot_share_a_repository(self):
+        second = "lvm=vg1/data,directory=/srv/b,ip=192.0.2.11/24,service=nfs,clients=*"
+        self.assert_refused(self.check("restic", [ON_LVM, second]), "Pool_0 uses it too")
+
+    def test_a_copy_needs_the_job_that_takes_the_snapshots(self):
+        self.assert_refused(self.check("syncoid", edit=lambda resources: resources.pop(-2)), "without sanoid's job")
 
     def test_a_count_that_could_delete_every_snapshot_is_refused(self):
         for keep in ("", "hourly", "hourly=0", "hourly=-1", "hourly=1,hourly=9", "hourly=1,days=3", "hourly=1,"):

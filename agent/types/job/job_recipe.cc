@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "agent/base/os/file_trust.h"
 #include "agent/base/os/printable.h"
 #include "agent/base/os/run_to_end.h"
 #include "agent/base/os/text.h"
@@ -96,14 +97,31 @@ std::string secret_file_problem(const std::string& path, bool on_node) {
   if (!on_node) return {};
   if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_size == 0)
     return path + " is missing or empty; create it";
+  if (const auto trusted = agent::check_trusted(path); !trusted) return trusted.error();
   if (info.st_uid == 0 && (info.st_mode & (S_IRWXG | S_IRWXO)) == 0) return {};
   return fmt::format("accounts other than root can use {0}; run: chown root {0} && chmod 600 {0}", path);
 }
 
+// A run that left one out would still count as a success. Bind mounts and tmpfs have nothing of their own to save.
+void check_saved_mounts(Review& review) {
+  const Lines saved = lvm_mounts_of(*review.pool);
+  if (saved.empty())
+    return review.problem("",
+                          "restic saves LVM snapshots, but this pool has no file system on a volume /dev/GROUP/VOLUME");
+  for (const ResourceConfig& mount : review.pool->resources) {
+    const agent::ResourceType& type = agent::type_of(mount);
+    const std::string folder = mount.parameter(type.traits.mount_parameter);
+    if (!folder.empty() && !type.mount_source(mount) && std::ranges::count(saved, folder) == 0)
+      review.problem("", "restic would not save " + folder + "; name its device as a volume /dev/GROUP/VOLUME");
+  }
+}
+
 void check_restic(const ResourceConfig& job, Review& review) {
-  if (lvm_mounts_of(*review.pool).empty())
-    review.problem("", "restic saves LVM snapshots, but this pool has no file system on a volume /dev/GROUP/VOLUME");
+  check_saved_mounts(review);
   const std::string repository = job.parameter("repository");
+  // The job that ends first would always find the other's lock, and so never remove its old backups.
+  const std::string& first = review.first_user("repository " + repository, review.pool->name.text());
+  if (first != review.pool->name.view()) review.problem("repository", first + " uses it too; give each pool its own");
   const bool has_password = repository.contains("://") && repository.contains('@') &&
                             repository.find(':', repository.find("://") + 1) < repository.rfind('@');
   if (has_password) {
@@ -120,6 +138,11 @@ void check_restic(const ResourceConfig& job, Review& review) {
 void check_syncoid(const ResourceConfig& job, Review& review) {
   const std::string target = job.parameter("copy_to");
   if (zfs_pools_of(*review.pool).size() > 1) review.problem("", "syncoid can copy a pool with only one ZFS pool");
+  const auto takes_snapshots = [&](const ResourceConfig& each) { return recipe_of(*review.pool, each) == "sanoid"; };
+  if (std::ranges::none_of(review.pool->resources, takes_snapshots))
+    review.problem("",
+                   fmt::format("without sanoid's job, nothing new would be copied; first run: hapair job remove {} {}",
+                               review.pool->name.view(), job.parameter("timer")));
   if (!is_copy_target(target))
     return review.problem("copy_to", not_allowed(target, "[USER@]HOST:DATASET, such as backup@192.0.2.9:tank/pool-a"));
   const std::string& first = review.first_user("copy " + target.substr(target.find('@') + 1), review.pool->name.text());
