@@ -4,6 +4,7 @@ usage: client_guides_test.py BUILD_FOLDER"""
 
 import os
 import re
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -64,6 +65,24 @@ class ClientGuides(recipes_test.WithAgents):
             self.init(f"{POOLS[3]},chap_file={secret}")
             for client, words in zip(CLIENTS, ("username_in", "username_in", "--direction mutual", "MUTUALCHAP")):
                 self.assertEqual(words in self.guide(0, client), lines == 2, client)
+
+    def test_pasted_commands_ask_for_the_credentials(self):
+        secret = Path(self.files.folder, "chap")
+        secret.write_text("client secret-of-client\nserver secret-of-server\n")
+        secret.chmod(0o600)
+        self.init(f"{POOLS[3]},chap_file={secret}", POOLS[2])
+        programs = 'iscsiadm() { printf "<%s>" "$@"; }; mount() { iscsiadm "$@"; }\n'
+        for pool, typed, wanted in (
+                ("Pool_0", "a b\\$c*\nd e;f\n", ("username><--value><a>", "password><--value><b\\$c*>",
+                                                 "username_in><--value><d>", "password_in><--value><e;f>")),
+                ("Pool_1", "Ann Lee\n", ("<X-mount.mkdir,username=Ann Lee,hard>",))):
+            commands = self.files.run("--config", self.file, "pool", "connect", pool).stdout
+            self.assertNotIn("secret-of", commands)
+            for shell in ("sh", "bash"):
+                done = subprocess.run([shell, "-ec", programs + commands], input=typed, capture_output=True, text=True,
+                                      check=True)
+                for words in wanted:
+                    self.assertIn(words, done.stdout)
 
     def test_a_writable_share_is_chosen(self):
         pool = POOLS[2].replace("Bob's files", "forms(ro)")

@@ -86,8 +86,8 @@ class Init(WithAgents):
         self.assertEqual(list(office), ["zfs", "ip", "smb"])
         self.assertEqual(office["smb"]["shares"], ["Team Files(ro,user=a)", "b"])
         self.assertEqual(told["connect"], ["mount -t nfs -o X-mount.mkdir 192.0.2.10:/tank/a /mnt/Pool_0",
-                                           "mount -t cifs //192.0.2.11/b /mnt/Pool_1 "
-                                           "-o X-mount.mkdir,username=USER,hard"])
+                                           "printf 'SMB user: ' && read -r smb_user && mount -t cifs //192.0.2.11/b "
+                                           '/mnt/Pool_1 -o X-mount.mkdir,username="$smb_user",hard'])
 
     def test_check_refuses_a_second_server_and_a_line_break_in_a_list(self):
         self.init("zfs=tank,ip=192.0.2.10/24,service=nfs,clients=*")

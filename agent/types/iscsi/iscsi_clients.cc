@@ -17,7 +17,8 @@ class IscsiGuide {
       : request_(request),
         target_(block::parse_iscsi_target(resource.settings())),
         portals_(portals_of(resource, request.addresses)),
-        has_chap_(!target_.chap_file.empty() || !resource.parameter("incoming_username").empty()),
+        chap_prompts_(chap_prompts(resource)),
+        has_chap_(has_chap(resource)),
         is_mutual_(has_mutual_chap(resource)) {}
 
   ClientGuide make() {
@@ -82,17 +83,15 @@ class IscsiGuide {
 
   void add_esxi() {
     add("esxcli iscsi software set --enabled true");
-    add("# ADAPTER is the software adapter in: esxcli iscsi adapter list");
-    if (has_chap_)
-      add("esxcli iscsi adapter auth chap set --adapter ADAPTER --direction uni --level required --authname USER "
-          "--secret SECRET");
-    if (is_mutual_)
-      add("esxcli iscsi adapter auth chap set --adapter ADAPTER --direction mutual --level required "
-          "--authname TARGET_USER --secret TARGET_SECRET");
+    add(R"(adapter=$(esxcli iscsi adapter list | awk '$2 == "iscsi_vmk" {print $1}'))");
+    for (const std::string& prompt : chap_prompts_) add(prompt);
+    const std::string set_chap = R"(esxcli iscsi adapter auth chap set --adapter "$adapter" --level required )";
+    if (has_chap_) add(set_chap + R"(--direction uni --authname "$chap_user" --secret "$chap_secret")");
+    if (is_mutual_) add(set_chap + R"(--direction mutual --authname "$target_user" --secret "$target_secret")");
     for (const std::string& portal : portals_)
-      add(fmt::format("esxcli iscsi adapter discovery statictarget add --adapter ADAPTER --address {} --name {}",
+      add(fmt::format(R"(esxcli iscsi adapter discovery statictarget add --adapter "$adapter" --address {} --name {})",
                       shell_quoted(portal), shell_quoted(target_.name)));
-    add("esxcli storage core adapter rescan --adapter ADAPTER");
+    add(R"(esxcli storage core adapter rescan --adapter "$adapter")");
     for (const block::Disk& disk : target_.disks) {
       const auto device = agent::BlockDevice::at(disk.device);
       std::string bytes = device ? device->whole_disk().value_or(*device).attribute("queue/logical_block_size") : "";
@@ -120,8 +119,9 @@ class IscsiGuide {
     add(fmt::format(R"(Set-ItemProperty HKLM:\SYSTEM\CurrentControlSet\Services\Disk -Name TimeOutValue -Value {})",
                     request_.timeout_s));
     add("# Restart Windows, so that these apply. Then:");
-    if (is_mutual_) add("Set-IscsiChapSecret -ChapSecret TARGET_SECRET");
-    const std::string chap = fmt::format(" -AuthenticationType {} -ChapUsername USER -ChapSecret SECRET",
+    if (is_mutual_) add("Set-IscsiChapSecret -ChapSecret (Read-Host 'CHAP secret of the target')");
+    if (has_chap_) add("$user = Read-Host 'CHAP user'; $secret = Read-Host 'CHAP secret'");
+    const std::string chap = fmt::format(" -AuthenticationType {} -ChapUsername $user -ChapSecret $secret",
                                          is_mutual_ ? "MUTUALCHAP" : "ONEWAYCHAP");
     for (const std::string& portal : portals_) {
       const std::string place = fmt::format("-TargetPortalAddress {} -TargetPortalPortNumber {}",
@@ -152,6 +152,7 @@ class IscsiGuide {
   const ClientRequest& request_;
   block::Target target_;
   std::vector<std::string> portals_;
+  std::vector<std::string> chap_prompts_;
   bool has_chap_;
   bool is_mutual_;
   ClientGuide guide_;
@@ -159,9 +160,21 @@ class IscsiGuide {
 
 }  // namespace
 
+bool has_chap(const agent::ResourceConfig& target) {
+  return !target.parameter("chap_file").empty() || !target.parameter("incoming_username").empty();
+}
+
 bool has_mutual_chap(const agent::ResourceConfig& target) {
   const auto chap = block::read_chap_file(target.parameter("chap_file"));
   return chap && !chap->target_user.empty();
+}
+
+std::vector<std::string> chap_prompts(const agent::ResourceConfig& target) {
+  if (!has_chap(target)) return {};
+  std::vector prompts{shell_prompt("CHAP user and secret", "chap_user chap_secret")};
+  if (has_mutual_chap(target))
+    prompts.push_back(shell_prompt("CHAP user and secret of the target", "target_user target_secret"));
+  return prompts;
 }
 
 std::vector<std::string> portals_of(const agent::ResourceConfig& target, const std::vector<std::string>& addresses) {

@@ -26,8 +26,11 @@ inline constexpr const char* kMultipathAdvice = R"(
 
 // Each is "ADDRESS:PORT". Debian's agent listens on all `addresses`.
 std::vector<std::string> portals_of(const agent::ResourceConfig& target, const std::vector<std::string>& addresses);
+bool has_chap(const agent::ResourceConfig& target);
 // False if the secrets cannot be read.
 bool has_mutual_chap(const agent::ResourceConfig& target);
+// Commands that set chap_user and chap_secret, and for mutual CHAP also target_user and target_secret.
+std::vector<std::string> chap_prompts(const agent::ResourceConfig& target);
 ClientGuide iscsi_guide(const agent::ResourceConfig& target, const ClientRequest& request);
 
 }  // namespace hapair::cli

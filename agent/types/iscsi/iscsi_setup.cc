@@ -162,8 +162,7 @@ class IscsiSetup final : public BlockSetup {
     if (resource.agent != "iscsi-target" && resource.agent != "iSCSITarget") return {};
     const std::vector<std::string> portals = portals_of(resource, addresses);
     const std::string node = "iscsiadm --mode node --targetname " + shell_quoted(resource.parameter("iqn"));
-    std::vector<std::string> commands;
-    commands.reserve(portals.size());
+    std::vector<std::string> commands = chap_prompts(resource);
     for (const std::string& portal : portals)
       commands.push_back(fmt::format("{} --portal {} --op new", node, shell_quoted(portal)));
     const auto update = [&](const char* name, const char* value) {
@@ -174,14 +173,14 @@ class IscsiSetup final : public BlockSetup {
     if (portals.size() == 1) update("'node.conn[0].timeo.noop_out_timeout'", "25");
     if (portals.size() == 1) update("node.session.timeo.replacement_timeout", std::to_string(timeout_s).c_str());
     update("node.startup", "automatic");
-    if (!resource.parameter("chap_file").empty() || !resource.parameter("incoming_username").empty()) {
+    if (has_chap(resource)) {
       update("node.session.auth.authmethod", "CHAP");
-      update("node.session.auth.username", "USER");
-      update("node.session.auth.password", "SECRET");
+      update("node.session.auth.username", R"("$chap_user")");
+      update("node.session.auth.password", R"("$chap_secret")");
     }
     if (has_mutual_chap(resource)) {
-      update("node.session.auth.username_in", "TARGET_USER");
-      update("node.session.auth.password_in", "TARGET_SECRET");
+      update("node.session.auth.username_in", R"("$target_user")");
+      update("node.session.auth.password_in", R"("$target_secret")");
     }
     commands.push_back(node + " --login");
     return {commands, portals.size() > 1 ? kMultipathAdvice : ""};

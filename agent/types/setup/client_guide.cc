@@ -5,13 +5,17 @@
 
 namespace hapair::cli {
 
-// PowerShell also takes the typographic single quotes for quotes.
+std::string shell_prompt(std::string_view question, std::string_view variables) {
+  return fmt::format("printf '{}: ' && read -r {}", question, variables);
+}
+
 std::string unc_host(std::string address) {
   if (!address.contains(':')) return address;
   std::ranges::replace(address, ':', '-');
   return address + ".ipv6-literal.net";
 }
 
+// PowerShell also takes the typographic single quotes for quotes.
 std::string powershell_quoted(std::string_view text) {
   constexpr std::array<std::string_view, 5> kQuotes{"'", "\u2018", "\u2019", "\u201a", "\u201b"};
   std::string quoted = "'";

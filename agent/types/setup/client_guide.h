@@ -25,6 +25,9 @@ struct ClientGuide {
   std::vector<std::string> warnings{};
 };
 
+// A command for any POSIX shell that asks for words and puts them into the variables, so that the commands after it can
+// be pasted as they are, and no secret enters the shell's history.
+std::string shell_prompt(std::string_view question, std::string_view variables);
 std::string powershell_quoted(std::string_view text);
 // The address as a UNC path has it, without colons.
 std::string unc_host(std::string address);

@@ -13,6 +13,8 @@ files::SmbShare share_for_clients(const files::SmbServer& server) {
   return server.shares.empty() ? files::SmbShare{"SHARE", ""} : server.shares.front();
 }
 
+std::string smb_user_prompt() { return shell_prompt("SMB user", "smb_user"); }
+
 ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& request) {
   const files::SmbServer parsed = files::parse_smb_server(server.settings());
   const files::SmbShare chosen = share_for_clients(parsed);
@@ -24,8 +26,9 @@ ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& 
   switch (request.kind) {
     case ClientKind::proxmox:
       guide.steps = {"# Without the option hard, Proxmox mounts soft, and a move fails a running backup.",
-                     fmt::format("pvesm add cifs {} --server {} --share {} --username USER --password --content backup "
-                                 "--options hard",
+                     smb_user_prompt(),
+                     fmt::format(R"(pvesm add cifs {} --server {} --share {} --username "$smb_user" --password )"
+                                 "--content backup --options hard",
                                  request.pool, shell_quoted(request.addresses.front()), shell_quoted(share))};
       break;
     case ClientKind::libvirt:
@@ -37,7 +40,8 @@ ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& 
       return {.warnings = {"ESXi cannot use SMB; use an NFS or iSCSI pool"}};
     case ClientKind::windows:
       guide.steps = {fmt::format("Set-SmbClientConfiguration -SessionTimeout {} -Force", request.timeout_s),
-                     fmt::format("New-SmbMapping -LocalPath Z: -RemotePath {} -UserName USER -Persistent $true",
+                     fmt::format("New-SmbMapping -LocalPath Z: -RemotePath {} -Persistent $true "
+                                 "-UserName (Read-Host 'SMB user')",
                                  powershell_quoted(R"(\\)" + unc_host(request.addresses.front()) + "\\" + share))};
       break;
   }

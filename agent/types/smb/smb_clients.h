@@ -9,6 +9,8 @@ namespace hapair::cli {
 
 // The first one that is writable, if there is any.
 files::SmbShare share_for_clients(const files::SmbServer& server);
+// A command that sets smb_user.
+std::string smb_user_prompt();
 ClientGuide smb_guide(const agent::ResourceConfig& server, const ClientRequest& request);
 
 }  // namespace hapair::cli

@@ -195,7 +195,8 @@ class SmbSetup final : public TypeSetup {
     if (resource.agent != "smb-server") return {};
     const files::SmbServer server = files::parse_smb_server(resource.settings());
     const std::string path = "//" + addresses.front() + "/" + share_for_clients(server).name;
-    return {{fmt::format("mount -t cifs {} /mnt/{} -o X-mount.mkdir,username=USER,hard{}", shell_quoted(path),
+    return {{smb_user_prompt(),
+             fmt::format(R"(mount -t cifs {} /mnt/{} -o X-mount.mkdir,username="$smb_user",hard{})", shell_quoted(path),
                          pool.name.view(), server.persistent_handles ? ",persistenthandles" : "")}};
   }
 

@@ -160,7 +160,7 @@ class StackPair:
 
     def attach(self, pool, command):
         client, disks = self.lab.client, self.client_disks(pool)
-        client.must(command.replace("USER", "client").replace("SECRET", CHAP_SECRET), LONG_S)
+        client.must(f"echo client {CHAP_SECRET} | ({command})", LONG_S)
         wait(f"the client has the {len(disks)} disks of {pool.name}",
              lambda: client.run(f"ls {' '.join(disks)}")[0] == 0)
         for number in {0, len(disks) - 1}:
@@ -182,7 +182,7 @@ class StackPair:
         self.lab.on_servers(lambda server: server.must("id alice || useradd --uid 2001 alice; sync", LONG_S))
         owner = next(server for server in self.lab.servers if server.node == pool.home)
         owner.must(f"printf 'secret\\nsecret\\n' | hapair pool exec {pool.name} -- smbpasswd -s -a alice", LONG_S)
-        self.lab.client.must(f"PASSWD=secret {command.replace('USER', 'alice')}", LONG_S)
+        self.lab.client.must(f"echo alice | (export PASSWD=secret; {command})", LONG_S)
         self.writers[pool.name] = (pool, f"/mnt/{pool.name}/{pool.name}")
 
     def last_lines(self):
