@@ -160,6 +160,7 @@ class StackPair:
 
     def attach(self, pool, command):
         client, disks = self.lab.client, self.client_disks(pool)
+        command = command.replace("USER", "client").replace("SECRET", CHAP_SECRET)  # as 0.5.0 prints it
         client.must(f"echo client {CHAP_SECRET} | ({command})", LONG_S)
         wait(f"the client has the {len(disks)} disks of {pool.name}",
              lambda: client.run(f"ls {' '.join(disks)}")[0] == 0)
@@ -182,6 +183,7 @@ class StackPair:
         self.lab.on_servers(lambda server: server.must("id alice || useradd --uid 2001 alice; sync", LONG_S))
         owner = next(server for server in self.lab.servers if server.node == pool.home)
         owner.must(f"printf 'secret\\nsecret\\n' | hapair pool exec {pool.name} -- smbpasswd -s -a alice", LONG_S)
+        command = command.replace("USER", "alice")  # as 0.5.0 prints it
         self.lab.client.must(f"echo alice | (export PASSWD=secret; {command})", LONG_S)
         self.writers[pool.name] = (pool, f"/mnt/{pool.name}/{pool.name}")
 
