@@ -252,6 +252,11 @@ class OlderFeatures(Servers):
                    "the pool is removed", self.details)
         self.assert_applied("beta")
 
+    def test_a_witness_for_a_shared_disk_needs_watchdogs(self):
+        self.set_up_pair()
+        self.assertRegex(self.hapair("alpha", "witness", "add", "10.88.1.9", status=1).stderr,
+                         "alpha has no hardware watchdog.*pool-a is not on DRBD")
+
     def test_holds_are_shown_on_both_nodes_and_not_dropped(self):
         self.set_up_pair()
         self.pair.shell("alpha", "hapair pool stop pool-a --reason fsck --wait")

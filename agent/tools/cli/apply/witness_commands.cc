@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "agent/config/gate_cover.h"
 #include "agent/tools/cli/apply/apply_commands.h"
 #include "agent/tools/cli/apply/witness_edit.h"
 #include "agent/tools/cli/apply/witness_host.h"
@@ -57,6 +58,21 @@ std::expected<WitnessedPair, Failure> contact_for_witness(const Common& common, 
   return WitnessedPair{std::move(*contact), std::move(*request), keys->storage, std::move(disks)};
 }
 
+// Empty if the pair can have leases.
+std::string missing_watchdog(const WitnessedPair& pair, const std::array<NodeSurvey, 2>& surveys) {
+  const agent::AgentConfig& config = pair.contact.config;
+  const std::string bypass = agent::gate_bypass(config.pools);
+  if (pair.witness() || config.pair.watchdog || bypass.empty()) return {};
+  for (std::size_t i = 0; i < surveys.size(); ++i) {
+    if (!surveys.at(i).watchdog.empty()) continue;
+    return fmt::format(
+        "{} has no hardware watchdog. With a witness, both nodes need one, because {}. Enable it in the "
+        "firmware, and load its driver",
+        pair.nodes().at(i), bypass);
+  }
+  return {};
+}
+
 // Keeps the pair's disk if the machine has it. Any other disk gets a new name, so that no node takes it for the old
 // one.
 std::expected<WitnessDisk, Failure> choose_disk(const WitnessedPair& pair, const WitnessOptions& options,
@@ -96,6 +112,8 @@ Exit set_witness(const Common& common, const WitnessOptions& options, bool repla
   const auto partner = pair->contact.partner.survey();
   if (!partner) return complain(common, {Exit::failed, pair->contact.partner.name() + ": " + partner.error()});
   const std::array surveys{survey_node(), *partner};
+  if (const std::string why = missing_watchdog(*pair, surveys); !why.empty())
+    return complain(common, witness_refusal(why).error());
   const auto disk = choose_disk(*pair, options, surveys, replaces);
   if (!disk) return complain(common, disk.error());
   const std::optional<WitnessDisk> former = pair->witness();
