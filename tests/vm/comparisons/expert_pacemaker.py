@@ -86,6 +86,9 @@ class ExpertPacemaker:
         if self.replicated:
             together = 'rsc="{}-copies" rsc-role="Promoted" with-rsc="{}-copies" with-rsc-role="Promoted"'
         rules = f'<rsc_colocation id="together" score="INFINITY" {together.format(self.luns.name, self.files.name)}/>'
+        # A BMC's device that ran on the failed node would be started again first, and wait for the dead BMC.
+        for node in ("alpha", "beta") * self.has_sbd:
+            rules += f'<rsc_location id="bmc-{node}-away" rsc="bmc-{node}" node="{node}" score="-INFINITY"/>'
         for name in self.replicated:
             clone = f"{name}-copies"
             resources += (f'<clone id="{clone}">{pairs("meta_attributes", clone, {"promotable": 1, "notify": "true"})}'
@@ -98,7 +101,7 @@ class ExpertPacemaker:
         return (f'<configuration><crm_config>{pairs("cluster_property_set", "options", options)}</crm_config><nodes/>'
                 f'<resources>{resources}</resources><constraints>{rules}</constraints>'
                 f'<rsc_defaults>{pairs("meta_attributes", "stay", {"resource-stickiness": 100})}</rsc_defaults>'
-                f'<op_defaults>{pairs("meta_attributes", "wait", {"timeout": "120s"})}</op_defaults></configuration>')
+                f'<op_defaults>{pairs("meta_attributes", "wait", {"timeout": "300s"})}</op_defaults></configuration>')
 
     def start(self):
         lab = self.lab

@@ -131,7 +131,7 @@ class Comparison:
             wait("the pools have moved", lambda: self.owner() is survivor)
         else:
             victim.fault("mains-loss" if fault == "cord" else fault)
-        self.pair.wait_writes()
+        self.pair.wait_writes(3 * LONG_S)
         if fault != "move":
             victim.fault("power-off")
             victim.fault("mains-return")
