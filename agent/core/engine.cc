@@ -58,7 +58,10 @@ void Engine::route(Instant now, const Event& event) {
           },
           [&](const StallEnded& e) { state_.partner.on_own_stall(now, e.length); },
           [&](const FenceProgress& e) { state_.out.log(now, state_.partner.decision(), msg::FenceDeviceStep{e.text}); },
-          [&](const FenceDone& e) { fencing_.on_result(now, e.report); },
+          [&](const FenceDone& e) {
+            state_.signs.on_fence_done(now);
+            fencing_.on_result(now, e.report);
+          },
           [&](const PowerQueried& e) { fencing_.on_power_state(now, e); },
           [&](const FenceDeviceBack&) { fencing_.on_device_back(now); },
           [&](const FenceTurnMeasured& e) { state_.config.policy.measured_acting = e.acting; },

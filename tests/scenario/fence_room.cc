@@ -200,6 +200,7 @@ void FenceRoom::run_call(NodeIndex node, const agent::RunCall& call) {
   const bool quick = status || device.state.plan().answers_early;
   Duration time = status && !reads_power_ ? Duration{} : host_.vary(quick ? options_.query_time : kSwitchTime);
   if (!answers(node, device)) time = call.timeout;
+  if (call.action == DeviceAction::off && takes_disks(device)) world_.reserved_disks().register_key(node);
   // A real device completes a power-off even if its caller has gone.
   if (call.action == DeviceAction::off && reads_power_ && !takes_disks(device) && answers(node, device) &&
       driver.behaviour == FenceBehaviour::confirmed && !servers_.at(node).miswired) {

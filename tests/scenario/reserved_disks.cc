@@ -25,6 +25,12 @@ void ReservedDisks::stop(NodeIndex node, PoolIndex pool, agent::DiskCare care) {
   if (care == agent::DiskCare::none && reached(node) && holders_.at(pool) == node) holders_.at(pool).reset();
 }
 
+void ReservedDisks::register_key(NodeIndex node) {
+  for (PoolIndex pool = 0; pool < kPools; ++pool) {
+    if (reached(node) && counters_move_ && refuses_writes(node, pool)) ++counters_.at(pool);
+  }
+}
+
 bool ReservedDisks::fence(NodeIndex node) {
   for (PoolIndex pool = 0; pool < kPools; ++pool) {
     if (!reached(node) || (recorded_.at(node).at(pool) && !holds(node, pool))) return false;

@@ -26,6 +26,8 @@ class ReservedDisks {
   void forget(NodeIndex node, agent::PoolIndex pool) { recorded_.at(node).at(pool) = false; }
   bool take(NodeIndex node, agent::PoolIndex pool, bool preempt);
   void stop(NodeIndex node, agent::PoolIndex pool, agent::DiskCare care);
+  // The first step of a fence. It raises the counters, as a sign of life does.
+  void register_key(NodeIndex node);
   bool fence(NodeIndex node);
   agent::SignGiven give_sign(NodeIndex node);
 

@@ -35,8 +35,8 @@ Instant DiskSigns::Poll::end(Instant next) {
 }
 
 DiskSigns::DiskSigns(const EngineConfig& config, Outbox& out, const PartnerTracker& partner, const Pools& pools,
-                     const ClientNetwork& network)
-    : config_(config), out_(out), partner_(partner), pools_(pools), network_(network) {}
+                     const ClientNetwork& network, const FenceCoordinator& fence)
+    : config_(config), out_(out), partner_(partner), pools_(pools), network_(network), fence_(fence) {}
 
 // Pacemaker and Corosync decide a split themselves.
 bool DiskSigns::enabled() const {
@@ -90,6 +90,10 @@ void DiskSigns::check_own_sign(Instant now) {
   if (!std::exchange(watch_->overdue_at, now)) out_.log(now, partner_.decision(), msg::SignsDisturbed{.slow = true});
 }
 
+void DiskSigns::log_life(Instant now, bool shown) {
+  if (std::exchange(watch_->life_logged, shown) != shown) out_.log(now, partner_.decision(), msg::LifeOnDisks{shown});
+}
+
 void DiskSigns::follow_silence(Instant now, bool resumed) {
   const bool agreed = offered() && partner_.view() && partner_.view()->shows_life;
   if (std::exchange(agreed_, agreed) && !agreed) disagreed_at_ = now;
@@ -106,7 +110,7 @@ void DiskSigns::follow_silence(Instant now, bool resumed) {
   }
   if (watch_->late_beat_at && now >= *watch_->late_beat_at + config_.policy.silence) {
     watch_->late_beat_at.reset();
-    if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{false});
+    if (!partner_lives()) log_life(now, false);
   }
   watch_->has_lasted = now >= began_at + config_.policy.silence;
   check_own_sign(now);
@@ -150,6 +154,7 @@ void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
   if (!wants_to_read() && watch_) {
     watch_->reading.reset();
     watch_->partner_lives = false;
+    if (!partner_lives()) watch_->life_logged = false;
   }
   if (wants_to_read() && reading_.begin(now)) out_.send(ReadSigns{});
 }
@@ -157,7 +162,7 @@ void DiskSigns::run(Instant now, bool writes_wait, bool resumed) {
 // On a slow disk, heartbeats arrive too late to count, but each new one still shows that the partner is running.
 void DiskSigns::on_mailbox(Instant now, const MailboxSeen& seen) {
   if (seen.late_beats <= std::exchange(mailbox_, seen).late_beats || !watch_) return;
-  if (!partner_lives()) out_.log(now, partner_.decision(), msg::LifeOnDisks{true});
+  log_life(now, true);
   watch_->late_beat_at = watch_->last_life_at = now;
 }
 
@@ -187,8 +192,10 @@ void DiskSigns::on_read(Instant now, const SignsRead& answer) {
   const bool moved = before && before->count && answer.count && before->reach == answer.reach && before != answer;
   if (moved) watch.last_life_at = now;
   if (moved) watch.signed_after = previous_read;
-  const bool lives = moved || (watch.partner_lives && !watched_long_enough());
-  if (std::exchange(watch.partner_lives, lives) != lives) out_.log(now, partner_.decision(), msg::LifeOnDisks{lives});
+  watch.partner_lives = moved || (watch.partner_lives && !watched_long_enough());
+  // This node's own fence also changes the counters. Such a change delays the next fence, but is not reported as life.
+  if (moved && !fence_.in_flight() && fence_done_at_ < previous_read) log_life(now, true);
+  if (!partner_lives()) log_life(now, false);
 }
 
 // True if the reads cover the silence timeout, and the partner's counter, if any, was constant for half of it.

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "agent/core/fencing/fence_coordinator.h"
 #include "agent/core/messages/outbox.h"
 #include "agent/core/model/engine_events.h"
 #include "agent/core/model/wakeup.h"
@@ -28,11 +29,12 @@ class DiskSigns {
   static constexpr Duration kShortestSilence = std::chrono::seconds(2);
 
   DiskSigns(const EngineConfig& config, Outbox& out, const PartnerTracker& partner, const Pools& pools,
-            const ClientNetwork& network);
+            const ClientNetwork& network, const FenceCoordinator& fence);
 
   void on_mailbox(Instant now, const MailboxSeen& seen);
   void on_given(Instant now, const SignGiven& answer);
   void on_read(Instant now, const SignsRead& answer);
+  void on_fence_done(Instant now) { fence_done_at_ = now; }
   // Called in every step, before a fence may start. `writes_wait`: held writes want the partner fenced.
   // `resumed`: a daemon has restarted during this silence, so an offer from before may still bind this node.
   void run(Instant now, bool writes_wait, bool resumed);
@@ -80,6 +82,7 @@ class DiskSigns {
     bool may_skip_turn = false;
     bool must_yield = false;
     bool partner_lives = false;
+    bool life_logged = false;
     bool troubled = false;
     bool trouble_logged = false;
     bool has_lasted = false;                // for the silence timeout
@@ -109,6 +112,7 @@ class DiskSigns {
   [[nodiscard]] std::uint32_t reserved_pools_in_service() const;
   [[nodiscard]] bool signs_slow() const;
   void check_own_sign(Instant now);
+  void log_life(Instant now, bool shown);
   void follow_silence(Instant now, bool resumed);
 
   const EngineConfig& config_;
@@ -116,6 +120,7 @@ class DiskSigns {
   const PartnerTracker& partner_;
   const Pools& pools_;
   const ClientNetwork& network_;
+  const FenceCoordinator& fence_;
   MailboxSeen mailbox_;
   Poll giving_;
   Poll reading_;
@@ -125,6 +130,7 @@ class DiskSigns {
   std::uint32_t tested_ = 0;
   bool agreed_ = false;
   Instant disagreed_at_ = Instant::min();
+  Instant fence_done_at_ = Instant::min();
   std::optional<Watch> watch_;
 };
 

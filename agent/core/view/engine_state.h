@@ -66,7 +66,7 @@ class EngineState : public PairState {
  public:
   LeaseAgreement agreement{*this, store, publisher, basis, node_lease, partner_leases, *source_};
   ClientNetwork network{config, out, partner};
-  DiskSigns signs{config, out, partner, pools, network};
+  DiskSigns signs{config, out, partner, pools, network, fence};
   PlannedMoves moves{*this, out, fence, limit, network};
   FenceRules rules{*this};
   std::array<PoolWait, ccm::kMaxPools> waits{};
