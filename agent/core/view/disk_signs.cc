@@ -87,7 +87,8 @@ void DiskSigns::check_own_sign(Instant now) {
     return;
   }
   if (now - watch_->signed_at <= config_.policy.silence * 3 / 4) return;
-  if (!std::exchange(watch_->overdue_at, now)) out_.log(now, partner_.decision(), msg::SignsDisturbed{.slow = true});
+  if (!std::exchange(watch_->overdue_at, now) && !partner_.proven_down())
+    out_.log(now, partner_.decision(), msg::SignsDisturbed{.slow = true});
 }
 
 void DiskSigns::log_life(Instant now, bool shown) {
