@@ -34,13 +34,14 @@ class OneSidedClient:
         self.client, self.name = client, f"near-{server.node}"
         port = server.must(f"ip -o address show to 10.9.1.{server.number}/32").split()[1]
         link_address = server.must(f"cat /sys/class/net/{port}/address").strip()
-        client.put("/root/knock", KNOCK)
+        client.put(f"/root/{self.name}.py", KNOCK)
         client.must(f"ip netns add {self.name} && ip link add {self.name} master switch up type veth peer name eth0 "
                     f"netns {self.name} && ip -n {self.name} link set eth0 up && "
                     f"ip -n {self.name} address add 10.9.1.{50 + server.number}/24 dev eth0 && "
                     f"ip -n {self.name} neighbor add {pool.address} lladdr {link_address} dev eth0 && "
                     f"systemd-run --unit {self.name} -p StandardOutput=truncate:/root/{self.name} "
-                    f"ip netns exec {self.name} python3 /root/knock {pool.address} {PORTS[pool.service]}", LONG_S)
+                    f"ip netns exec {self.name} python3 /root/{self.name}.py {pool.address} {PORTS[pool.service]}",
+                    LONG_S)
 
     def answers(self):
         return [float(line) for line in self.client.run(f"cat /root/{self.name} 2>/dev/null")[1].split()]
