@@ -3,6 +3,7 @@ machine."""
 
 import re
 import time
+from contextlib import contextmanager
 from dataclasses import replace
 
 from driver import LONG_S, expect, show, wait
@@ -14,10 +15,17 @@ ON_ZFS = Pool("pool-a", "alpha", "smb", "zfs", "10.9.1.101")
 ON_LVM = Pool("pool-b", "alpha", "nfs", "lvm", "10.9.1.102")
 COPY = "tank/copies/pool-a"
 SERVICES = "hapair-syncoid@pool-a.service hapair-restic@pool-b.service"
-# While /run/slow exists, data arrives so slowly that a move finds both jobs in the middle of a run.
+# While /run/hold exists, a connection stalls after 1 MiB, so a move finds both jobs in the middle of a run.
 LOGIN = """#!/bin/bash
-case $SSH_ORIGINAL_COMMAND in
-  *'zfs receive'* | *sftp-server*) [ ! -e /run/slow ] || exec < <(pv -q -B 4k -L 100k) ;;
+hold() {
+  stdbuf -o0 head -c 1M
+  dd bs=1 count=1 status=none | tee /run/hold/$1
+  while [ -s /run/hold/$1 ]; do sleep 1; done
+  cat
+}
+[ ! -e /run/hold ] || case $SSH_ORIGINAL_COMMAND in
+  *'zfs receive'*) exec < <(hold syncoid 2>/dev/null) ;;
+  *sftp-server*) exec < <(hold restic 2>/dev/null) ;;
 esac
 exec bash -c "$SSH_ORIGINAL_COMMAND"
 """
@@ -81,7 +89,7 @@ class BackupJobs:
             taken = self.snapshots(self.owner, "pool-a")
             return (states == ["inactive"] * 2 and self.backups() - old_backups and taken and
                     taken <= self.snapshots(self.third, COPY))
-        wait("the third machine has each snapshot, and a new backup", have_ended, 3 * LONG_S)
+        wait("the third machine has each snapshot, and a new backup", have_ended, 3 * LONG_S, pause_s=15)
         expect("restic" not in self.owner.must("dmsetup ls"), "no LVM snapshot is left")
         expect("hapair-" not in self.standby.must("systemctl list-units --state active 'hapair-*@*.timer'"),
                "no timer runs on the standby")
@@ -95,13 +103,15 @@ class BackupJobs:
         self.owner.must(f"zfs snapshot -r pool-a@{name}", LONG_S)
         return name
 
-    def begin_slow_run(self):
+    @contextmanager
+    def held_runs(self):
         self.write_round()
-        self.third.must("touch /run/slow")
+        self.third.must("install -d -o copies /run/hold")
         self.owner.must(f"systemctl start --no-block {SERVICES}", LONG_S)
-        wait("both jobs are sending", lambda: self.third.run("pgrep -f '^zfs receive'")[0] == 0 and
-             self.owner.run("pgrep -f '^restic backup'")[0] == 0)
-        self.third.must("rm /run/slow")
+        wait("both jobs have sent a part of their data",
+             lambda: self.third.run("test -s /run/hold/syncoid -a -s /run/hold/restic")[0] == 0, 3 * LONG_S, pause_s=5)
+        yield
+        self.third.must("rm -r /run/hold")
 
     def move(self, label):
         seconds = []
@@ -115,14 +125,14 @@ class BackupJobs:
 
     def move_during_run(self):
         backups = self.backups()
-        self.begin_slow_run()
-        self.move("during a run")
+        with self.held_runs():
+            self.move("during a run")
         self.wait_for_jobs(backups)
 
     def switch_off_during_run(self):
         backups, victim = self.backups(), self.owner
-        self.begin_slow_run()
-        victim.fault("power-off")
+        with self.held_runs():
+            victim.fault("power-off")
         self.owner = self.standby
         self.pair.wait_all_on(self.owner)
         self.lab.switch_on(victim)
@@ -155,8 +165,8 @@ class BackupJobs:
                    restored.count("round-") == self.rounds, f"the restore of {pool.name} gives each file back")
 
     def remove_during_run(self):
-        self.begin_slow_run()
-        self.owner.hapair("job remove pool-b hapair-restic@pool-b.timer")
+        with self.held_runs():
+            self.owner.hapair("job remove pool-b hapair-restic@pool-b.timer")
         expect("restic" not in self.owner.must("lvs pool-b", LONG_S), "a removed job leaves no LVM snapshot")
 
     def run(self):
