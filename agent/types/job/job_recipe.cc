@@ -208,17 +208,22 @@ Lines recipe_settings(const PoolConfig& pool, const ResourceConfig& job) {
 Checked try_destination(const PoolConfig& pool, const ResourceConfig& job, bool create) {
   const std::string recipe = recipe_of(pool, job);
   if (recipe != "syncoid" && recipe != "restic") return {};
-  Lines words{"systemd-run",        "--quiet", "--pipe", "--wait", "--collect", "--property=RuntimeMaxSec=100",
-              "--setenv=HOME=/root"};
+  constexpr std::chrono::seconds kLimit{300};
+  constexpr int kTimedOut = 124;  // from timeout(1)
+  Lines words{"systemd-run", "--quiet", "--pipe", "--wait", "--collect", "--setenv=HOME=/root"};
   for (const std::string& variable : recipe_environment(pool, job, recipe)) words.push_back("--setenv=" + variable);
   if (const std::string file = job.parameter("environment_file"); !file.empty())
     words.push_back("--property=EnvironmentFile=" + file);
-  words.insert(words.end(), {"hapair-" + recipe, create && recipe == "restic" ? "create" : "check", pool.name.text()});
-  const agent::ProcessResult result = agent::run_tool(words, std::chrono::minutes(2));
+  words.insert(words.end(), {"timeout", std::to_string(kLimit.count()), "hapair-" + recipe,
+                             create && recipe == "restic" ? "create" : "check", pool.name.text()});
+  const agent::ProcessResult result = agent::run_tool(words, kLimit + std::chrono::minutes(2));
   if (result.succeeded()) return {};
+  const std::string destination = job.parameter(recipe == "restic" ? "repository" : "copy_to");
+  if (result.code == kTimedOut)
+    return std::unexpected(
+        fmt::format("{} has not finished its test of {} within {} s", recipe, destination, kLimit.count()));
   const Lines said = parts_of(result.err.substr(0, result.err.find_last_not_of(". \r\n") + 1), '\n');
-  return std::unexpected(fmt::format("{} cannot use {}: {}", recipe,
-                                     job.parameter(recipe == "restic" ? "repository" : "copy_to"),
+  return std::unexpected(fmt::format("{} cannot use {}: {}", recipe, destination,
                                      said.empty() ? "no answer" : agent::printable_line(joined(said, " "))));
 }
 
