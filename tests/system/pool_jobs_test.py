@@ -125,6 +125,19 @@ def test_a_skipped_run_is_made_up_for(test):
     test.wait_run("beta", earlier)
 
 
+def test_a_killed_run_is_no_success_after_reset_failed(test):
+    def last_success():
+        return test.pair.shell("beta", "hapair pool status pool-a").partition("last succeeded")[2].splitlines()[0]
+    test.install_units(DISTANT, ["beta"], "ExecStopPost=sh -c 'until test -e /run/go; do sleep 0.1; done'")
+    before = last_success()
+    earlier = test.begin_run("beta", "sleep 1; touch /run/busy; exec sleep 1000")
+    test.pair.shell("beta", "systemctl kill --signal=KILL backup.service")
+    test.wait("the cleanup runs", lambda: test.unit("beta", "service", "SubState") == "stop-post")
+    test.pair.shell("beta", "systemctl reset-failed backup.service; touch /run/go")
+    test.wait_run("beta", earlier[:-1])
+    expect(last_success() == before, "the time of the last success is unchanged")
+
+
 def test_a_failed_run_is_a_warning(test):
     test.set_task("false")
     test.pair.run("beta", "systemctl", "start", "backup.service")

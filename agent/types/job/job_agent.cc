@@ -189,8 +189,9 @@ bool begin_run(const std::string& instance, const std::string& service) {
 void end_run(const std::string& instance, const RunEnd& end) {
   const JobFiles files(instance);
   const std::string folder = link_text(files.permit);
-  const bool terminated = end.exit_code == "killed" && (end.exit_status == "TERM" || end.exit_status == "INT") &&
-                          end.service_result != "timeout";
+  const bool asked_to_end = (end.exit_status == "TERM" || end.exit_status == "INT") && end.service_result != "timeout";
+  // `systemctl reset-failed` during an earlier ExecStopPost= turns the result of a killed run into "success".
+  const bool terminated = end.exit_code == "killed" && (asked_to_end || end.service_result == "success");
   auto record = current_record(instance);
   if (record && !folder.empty() && !terminated && end.service_result != "exec-condition") {
     record->unfinished = false;
