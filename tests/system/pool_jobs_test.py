@@ -46,6 +46,9 @@ class JobPair(apply_test.Servers):
     def job(self, node):
         return self.pair.ask(node, "status")["pools"][0]["resources"][-1]
 
+    def last_success(self, node):
+        return self.pair.shell(node, "hapair pool status pool-a").partition("last succeeded")[2].splitlines()[0]
+
     def wait(self, what, condition):
         wait(what, condition, 120, 0.2, self.details)
 
@@ -126,16 +129,27 @@ def test_a_skipped_run_is_made_up_for(test):
 
 
 def test_a_killed_run_is_no_success_after_reset_failed(test):
-    def last_success():
-        return test.pair.shell("beta", "hapair pool status pool-a").partition("last succeeded")[2].splitlines()[0]
     test.install_units(DISTANT, ["beta"], "ExecStopPost=sh -c 'until test -e /run/go; do sleep 0.1; done'")
-    before = last_success()
+    before = test.last_success("beta")
     earlier = test.begin_run("beta", "sleep 1; touch /run/busy; exec sleep 1000")
     test.pair.shell("beta", "systemctl kill --signal=KILL backup.service")
     test.wait("the cleanup runs", lambda: test.unit("beta", "service", "SubState") == "stop-post")
     test.pair.shell("beta", "systemctl reset-failed backup.service; touch /run/go")
     test.wait_run("beta", earlier[:-1])
-    expect(last_success() == before, "the time of the last success is unchanged")
+    expect(test.last_success("beta") == before, "the time of the last success is unchanged")
+
+
+def test_a_stopped_run_is_no_success_if_its_cleanup_outlasts_a_restart(test):
+    cleanup = "ExecStopPost=-sh -c 'until test -e /run/restarted; do sleep 0.1; done'\n"
+    test.install_units(DISTANT, ["beta"], cleanup * 3)  # the pool's stop kills two of them
+    before = test.last_success("beta")
+    test.begin_run("beta", "trap 'exit 0' TERM; sleep 1; touch /run/busy; sleep 1000 & wait")
+    test.set_task("false")
+    test.pair.shell("beta", "hapair pool stop pool-a --wait && hapair pool start pool-a --wait")
+    expect(test.unit("beta", "service", "SubState") == "stop-post", "the cleanup still runs")
+    test.pair.shell("beta", "touch /run/restarted")
+    test.wait("the cleanup ends", lambda: test.unit("beta", "service", "SubState") in ("dead", "failed"))
+    expect(test.last_success("beta") == before, "the time of the last success is unchanged")
 
 
 def test_a_failed_run_is_a_warning(test):

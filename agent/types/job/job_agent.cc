@@ -188,6 +188,7 @@ bool begin_run(const std::string& instance, const std::string& service) {
 // A run that someone has stopped stays unfinished, whatever its exit status. So does one that a condition has skipped.
 void end_run(const std::string& instance, const RunEnd& end) {
   const JobFiles files(instance);
+  if (link_text(files.running).empty()) return;  // the pool's stop has ended this run; the pool may have started again
   const std::string folder = link_text(files.permit);
   const bool asked_to_end = (end.exit_status == "TERM" || end.exit_status == "INT") && end.service_result != "timeout";
   // `systemctl reset-failed` during an earlier ExecStopPost= turns the result of a killed run into "success".
