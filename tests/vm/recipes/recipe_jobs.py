@@ -6,6 +6,7 @@ from driver import LONG_S, expect
 def check_killed_backup(machine, resources):
     resources.act("start", resources.resources[:3])
     machine.script("""lvcreate --yes --snapshot --size 8m --name backup files/data
+        lvcreate --yes --snapshot --size 4m --addtag hapair-temporary --name scratch files/data
         mkdir -p '/mnt/the snapshot' /run/hapair-jobs
         mount -o ro,nouuid,norecovery /dev/files/backup '/mnt/the snapshot'
         (cd '/mnt/the snapshot'; exec sleep 1000) >/dev/null 2>&1 &
@@ -18,3 +19,7 @@ def check_killed_backup(machine, resources):
     machine.must("touch /srv/files/after-backup", LONG_S)
     resources.stop()
     expect(not machine.holds("grep -q ^files- /sys/block/dm-*/dm/name"), "the group stops despite a mounted snapshot")
+    resources.act("start", resources.resources[:3])
+    expect(machine.must("lvs --noheadings -o lv_name files", LONG_S).split() == ["backup", "data"] and
+           machine.holds("test -e /srv/files/after-backup"), "a start removes only the temporary snapshot")
+    resources.stop()
