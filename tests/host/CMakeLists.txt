@@ -112,6 +112,13 @@ set_tests_properties(host.drills.EveryFault PROPERTIES LABELS long-host)
 set_tests_properties(host.TheWatcher host.PowerOff host.TheClient host.Cleanup host.command-lines
   PROPERTIES LABELS long-host)
 set_tests_properties(host.access host.endurance host.hung-target PROPERTIES LABELS long-host TIMEOUT 1200)
+# CI has five minutes for host tests. These do not fit, and run in the stage host-features of the release tier.
+set_tests_properties(host.acceptance host.command-words host.consumers host.container host.disks.Holders
+  host.disks.Names host.disks.Reloads host.drills.Drills host.fencing.BadDevices host.fencing.Tolerance
+  host.granted.shortest host.health host.health.local host.local-accounts host.networks host.operations.Commands
+  host.operations.TheManual host.outside.node host.outside.pair host.own-address host.pool-jobs host.ports
+  host.recovery.Agents host.rules.commands host.shared-disks host.smb host.systemd.AUnitAsResource host.truth.short
+  host.wrong-bmc PROPERTIES LABELS host-features)
 # The longest tests start first.
 set_tests_properties(host.split host.truth.short host.rules.commands host.wrong-bmc host.acceptance PROPERTIES COST 120)
 set_tests_properties(host.drills.Drills host.disks.Holders host.networks host.upgrade host.soak

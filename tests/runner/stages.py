@@ -56,7 +56,7 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("sim", Tier.DEFAULT, "simulator, 600 seeds with quiet hours", [[*sim, "--runs", "600"]],
               after="build-logic", background=True),
         # These tests mostly wait, so two share a core.
-        Stage("host", Tier.FAST, "real nodes in namespaces, with the SMB recipe and a short Pacemaker case",
+        Stage("host", Tier.FAST, "real nodes in namespaces: takeovers, a split, stored data, access and Pacemaker",
               [ctest("host", "dev", "-L", "^host$", parallel=min(2 * jobs, 8))], after="build-programs",
               packages=("tests", "demo", "cluster", "samba"), root=True),
         # Not beside the host tests, whose disks it would stall. Until it ends, no other stage may run Ninja there.
@@ -98,6 +98,9 @@ def all_stages(jobs: int, logs: Path) -> list[Stage]:
         Stage("demo-faults", Tier.FULL, "the demo with each other fault",
               [demo(fault) for fault in ("hang", "reset", "reboot", "planned", "agent-kill", "agent-hang", "ccm-kill")],
               packages=("demo",), root=True),
+        Stage("host-features", Tier.RELEASE, "real nodes in namespaces: commands, fence devices, health, SMB and jobs",
+              [ctest("host-features", "dev", "-L", "host-features", parallel=min(2 * jobs, 8))],
+              after="build-programs", packages=("tests", "demo", "cluster", "samba"), root=True),
         Stage("host-long", Tier.FULL, "all drills and health faults, apply, the demo's parts, and Pacemaker's agents",
               [ctest("host-long", "dev", "-L", "long-host", parallel=min(2 * jobs, 8))],
               packages=("tests", "demo", "cluster", "samba"), root=True),
