@@ -20,6 +20,6 @@ def check_killed_backup(machine, resources):
     resources.stop()
     expect(not machine.holds("grep -q ^files- /sys/block/dm-*/dm/name"), "the group stops despite a mounted snapshot")
     resources.act("start", resources.resources[:3])
-    expect(machine.must("lvs --noheadings -o lv_name files", LONG_S).split() == ["backup", "data"] and
-           machine.holds("test -e /srv/files/after-backup"), "a start removes only the temporary snapshot")
+    expect(machine.must("lvs --noheadings -o lv_name files 2>/dev/null", LONG_S).split() == ["backup", "data"]
+           and machine.holds("test -e /srv/files/after-backup"), "a start removes only the temporary snapshot")
     resources.stop()
