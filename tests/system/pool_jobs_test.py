@@ -118,6 +118,24 @@ def test_an_interrupted_run_is_made_up_for(test):
         test.wait_run(other(owner), earlier)
 
 
+def test_a_slow_systemd_still_ends_the_job(test):
+    slow = """#!/bin/sh
+case "$1 $*" in stop*backup* | kill*backup*) until test -e /run/answer; do sleep 0.1; done ;; esac
+exec /usr/bin/systemctl "$@"
+"""
+    for owner in ("beta", "alpha"):
+        if owner == "beta":
+            earlier = test.begin_run(owner, "trap '' TERM; touch /run/busy; sleep 1000")
+        else:
+            test.wait_run(owner, earlier)
+        test.pair.shell(owner, "cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl", slow)
+        test.move(other(owner))
+        expect(test.unit(owner, "timer") == "active", "the move has not waited for systemd")
+        test.pair.shell(owner, "rm /usr/local/bin/systemctl; touch /run/answer")
+        test.wait("the timer and the run end", lambda: test.unit(owner, "timer") == "inactive"
+                  and test.unit(owner, "service") in ("inactive", "failed"))
+
+
 def test_a_skipped_run_is_made_up_for(test):
     test.pair.shell("beta", "hapair pool stop pool-a --wait")
     earlier, due = test.runs(), int(time.time()) + 1

@@ -42,6 +42,12 @@ bool is_suspended(const std::string& group) {
   });
 }
 
+// Waits for systemctl only until `limit`, but lets it go on, so that a slow systemd still gets the request.
+bool tell_systemd(std::chrono::milliseconds limit, std::vector<std::string> words) {
+  words.insert(words.begin(), {"setsid", "--fork", "--wait", "systemctl"});
+  return TimedCalls(limit).run(std::move(words)).has_value();
+}
+
 class JobAgent {
  public:
   JobAgent(files::Settings settings, std::string instance)
@@ -65,9 +71,9 @@ class JobAgent {
       end_service(service);
     } else if (was_started) {
       // With Restart=, the service may be waiting for its next attempt.
-      std::vector<std::string> words{"systemctl", "stop", "--no-block", "--", timer_, link_text(files_.service)};
+      std::vector<std::string> words{"stop", "--no-block", "--", timer_, link_text(files_.service)};
       std::erase(words, "");
-      std::ignore = TimedCalls(1s).run(words);
+      tell_systemd(1s, words);
     }
     return {};
   }
@@ -84,8 +90,8 @@ class JobAgent {
   // a process that outlasts this.
   void end_service(const std::string& service) const {
     for (const auto limit : {1000ms, 500ms}) {
-      if (TimedCalls(limit).run({"systemctl", "stop", "--", timer_, service})) break;
-      std::ignore = TimedCalls(1s).run({"systemctl", "kill", "--signal=KILL", "--", service});
+      if (tell_systemd(limit, {"stop", "--", timer_, service})) break;
+      tell_systemd(1s, {"kill", "--signal=KILL", "--", service});
       release_storage();
     }
     release_storage();
@@ -124,7 +130,7 @@ class JobAgent {
       const bool lacks_run = record->unfinished || record->failed || record->succeeded_s == 0 ||
                              schedule->next_s <= now_s || !timer->periods.empty();
       if (!on_time_s && lacks_run && !calls.run({"systemctl", "start", "--no-block", "--", timer->service}))
-        return "systemd has not started the job" + journal;
+        return "systemd has not confirmed the start of the job" + journal;
       std::ignore = replace_entry(files_.on_time, std::to_string(schedule->overdue_s), Durability::until_reboot);
       if (now_s >= schedule->overdue_s && !record->failed)
         return "the job is overdue: it has been due twice without a success" + journal;
