@@ -105,11 +105,13 @@ class BackupJobs:
 
     @contextmanager
     def held_runs(self):
-        self.write_round()
+        def both_are_held():
+            # A start does nothing during a run that the hourly timer has begun, so it is repeated.
+            self.owner.must(f"systemctl start --no-block {SERVICES}", LONG_S)
+            return self.third.run("test -s /run/hold/syncoid -a -s /run/hold/restic")[0] == 0
         self.third.must("install -d -o copies /run/hold")
-        self.owner.must(f"systemctl start --no-block {SERVICES}", LONG_S)
-        wait("both jobs have sent a part of their data",
-             lambda: self.third.run("test -s /run/hold/syncoid -a -s /run/hold/restic")[0] == 0, 3 * LONG_S, pause_s=5)
+        self.write_round()
+        wait("both jobs have sent a part of their data", both_are_held, 3 * LONG_S, pause_s=10)
         yield
         self.third.must("rm -r /run/hold")
 
