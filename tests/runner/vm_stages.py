@@ -64,7 +64,8 @@ def full_vm_stages() -> list[Stage]:
           for part in ("reserved-disks", "mailbox-disk", "drbd-witness", "pages")),
         Stage("vm-dashboard", Tier.FULL, "VMs: the packaged dashboard in Chromium, through a pulled cord",
               [["tests/vm/run", "dashboard", "--preset", "packages"]], packages=("tests", "vm", "browser"), root=True),
-        vm("vm-backup-jobs", "sanoid and restic through five moves and a power-off", "backup-jobs"),
+        *(vm(f"vm-backup-{recipe}", f"{recipe} through five moves and a power-off", f"backup-jobs {recipe}")
+          for recipe in ("sanoid", "restic")),
         vm("vm-conversion", "a single NFS server becomes a pair", "conversion"),
         *in_parts("vm-wrong-storage", "the check of a pool's storage", "wrong-storage", "--case",
                   {"disks": "wrong changed", "servers": "join restore"}),
