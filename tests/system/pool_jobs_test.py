@@ -113,8 +113,9 @@ def test_an_interrupted_run_is_made_up_for(test):
                         ("alpha", f"trap 'exit 0' TERM; cd {POOL}; touch /run/busy; sleep 1000 & wait")):
         earlier = test.begin_run(owner, task)
         test.move(other(owner))
-        expect(test.unit(owner, "service") == "inactive" and POOL not in test.pair.shell(owner, "cat /proc/mounts"),
+        expect(test.unit(owner, "service", "MainPID") == "0" and POOL not in test.pair.shell(owner, "cat /proc/mounts"),
                "the job has ended, and the file system is unmounted")
+        test.wait("no failed unit remains", lambda: test.unit(owner, "service") == "inactive")
         test.wait_run(other(owner), earlier)
 
 
@@ -132,8 +133,8 @@ exec /usr/bin/systemctl "$@"
         test.move(other(owner))
         expect(test.unit(owner, "timer") == "active", "the move has not waited for systemd")
         test.pair.shell(owner, "rm /usr/local/bin/systemctl; touch /run/answer")
-        test.wait("the timer and the run end", lambda: test.unit(owner, "timer") == "inactive"
-                  and test.unit(owner, "service") in ("inactive", "failed"))
+        test.wait("the timer and the run end, and no unit has failed",
+                  lambda: test.unit(owner, "timer") == test.unit(owner, "service") == "inactive")
 
 
 def test_a_skipped_run_is_made_up_for(test):

@@ -42,9 +42,13 @@ bool is_suspended(const std::string& group) {
   });
 }
 
-// Waits for systemctl only until `limit`, but lets it go on, so that a slow systemd still gets the request.
+// A run that hapair has killed must not remain as a failed unit.
+constexpr const char* kStopAndReset =
+    R"(systemctl stop -- "$0" "$1"; status=$?; systemctl reset-failed -- "$1" & exit $status)";
+
+// Waits for the command only until `limit`, but lets it go on, so that a slow systemd still gets the request.
 bool tell_systemd(std::chrono::milliseconds limit, std::vector<std::string> words) {
-  words.insert(words.begin(), {"setsid", "--fork", "--wait", "systemctl"});
+  words.insert(words.begin(), {"setsid", "--fork", "--wait"});
   return TimedCalls(limit).run(std::move(words)).has_value();
 }
 
@@ -71,7 +75,7 @@ class JobAgent {
       end_service(service);
     } else if (was_started) {
       // With Restart=, the service may be waiting for its next attempt.
-      std::vector<std::string> words{"stop", "--no-block", "--", timer_, link_text(files_.service)};
+      std::vector<std::string> words{"systemctl", "stop", "--no-block", "--", timer_, link_text(files_.service)};
       std::erase(words, "");
       tell_systemd(1s, words);
     }
@@ -90,12 +94,11 @@ class JobAgent {
   // a process that outlasts this.
   void end_service(const std::string& service) const {
     for (const auto limit : {1000ms, 500ms}) {
-      if (tell_systemd(limit, {"stop", "--", timer_, service})) break;
-      tell_systemd(1s, {"kill", "--signal=KILL", "--", service});
+      if (tell_systemd(limit, {"sh", "-c", kStopAndReset, timer_, service})) break;
+      tell_systemd(1s, {"systemctl", "kill", "--signal=KILL", "--", service});
       release_storage();
     }
     release_storage();
-    std::ignore = TimedCalls(1s).run({"systemctl", "reset-failed", "--", service});
     ::unlink(files_.running.c_str());
   }
 
